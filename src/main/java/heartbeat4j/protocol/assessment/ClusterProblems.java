@@ -9,6 +9,7 @@ import heartbeat4j.protocol.model.status.GroupStatus;
 import heartbeat4j.protocol.model.status.HealthCheckStatus;
 import heartbeat4j.protocol.model.status.LinkStatus;
 import heartbeat4j.protocol.model.status.NodeStatus;
+import heartbeat4j.protocol.model.status.SettingKind;
 import heartbeat4j.protocol.model.status.Status;
 import heartbeat4j.protocol.model.status.StatusDocument;
 import heartbeat4j.protocol.model.status.StatusDocument.GroupView;
@@ -78,7 +79,32 @@ final class ClusterProblems {
     }
     problems.sort(
         Comparator.comparing(StatusProblem::severity).reversed().thenComparing(causesFirst()));
+    findOpponentInMaintenance().ifPresent(this::adviseOnSplitPair);
     return problems;
+  }
+
+  /** The silent peer of a pair whose fencing is deferred by the maintenance of the cluster. */
+  private Optional<String> findOpponentInMaintenance() {
+    List<Node> members = document.nodes().stream().filter(it -> !it.isPingNode()).toList();
+    boolean inMaintenance =
+        document.admin().settings().stream()
+            .anyMatch(it -> it.kind().is(SettingKind.MAINTENANCE) && it.target().isEmpty());
+    return members.size() == 2 && inMaintenance && !document.fences().isEmpty()
+        ? members.stream().filter(Node::isDeadMember).map(Node::name).findFirst()
+        : Optional.empty();
+  }
+
+  /** Waiting does not help such a pair, and the end of its maintenance is refused. */
+  private void adviseOnSplitPair(String peer) {
+    String nextStep =
+        ("maintenance cannot be ended while %1$s is silent; repair the link, or power %1$s off and"
+                + " run ha fence-confirm %1$s")
+            .formatted(peer);
+    problems.replaceAll(
+        it ->
+            it.code() == Code.GROUP_UNMANAGED || it.code() == Code.FENCING_PENDING
+                ? new StatusProblem(it.code(), it.severity(), it.subject(), it.text(), nextStep)
+                : it);
   }
 
   /** A finding describes an effect, so it follows the problems that may be its cause. */

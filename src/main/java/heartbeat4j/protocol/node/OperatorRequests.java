@@ -126,6 +126,6 @@ record OperatorRequests(
           /* accepted= */ false, "this node has no quorum; run the command on one that has");
     }
     return new AdminCommands(policy, consistency.isHaresourcesAgreed(), admin)
-        .run(now, command, ownership.usesLegacyProtocol());
+        .run(now, command, ownership.usesLegacyProtocol(), fencing.fences().opponentInFenceRace());
   }
 }

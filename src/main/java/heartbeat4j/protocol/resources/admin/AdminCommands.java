@@ -30,14 +30,21 @@ public record AdminCommands(Policy policy, boolean sameFiles, Administration adm
    * Applies the command unless it is refused.
    *
    * @param heartbeat3 the other node is, or was last, addressed in Heartbeat 3's protocol
+   * @param opponent the silent peer of a fenced pair, which may be about to fence this node
    */
-  public Answer run(Moment now, Administer command, boolean heartbeat3) {
+  public Answer run(
+      Moment now, Administer command, boolean heartbeat3, Optional<NodeName> opponent) {
     Optional<SettingKey> key = resolveSettingKey(now, command);
     if (key.isEmpty()) {
       return new Answer(/* accepted= */ false, describeUnknownTarget(command));
     }
     Optional<String> refusal =
-        command.on() ? switchOnRefusal(now, key.get(), heartbeat3) : Optional.empty();
+        opponent
+            .filter(_ -> changesWhenFencingResumes(key.get(), command))
+            .map(it -> describeFenceRace(it, command))
+            .or(
+                () ->
+                    command.on() ? switchOnRefusal(now, key.get(), heartbeat3) : Optional.empty());
     if (refusal.isPresent()) {
       return new Answer(/* accepted= */ false, refusal.get());
     }
@@ -54,6 +61,23 @@ public record AdminCommands(Policy policy, boolean sameFiles, Administration adm
       endSetting(now, setting, line, command);
     }
     return new Answer(/* accepted= */ true, admin.describeSetting(key.get(), command.on()));
+  }
+
+  /**
+   * The fence delay begins when cluster maintenance ends. It separates the attempts of a pair only
+   * if that happens on both nodes at once, and this command would not reach the peer.
+   */
+  private boolean changesWhenFencingResumes(SettingKey key, Administer command) {
+    return key.equals(new SettingKey(Kind.MAINTENANCE, AdminSetting.CLUSTER))
+        && (command.on() ? command.time().isPresent() : admin.settingStore().isOn(key));
+  }
+
+  private static String describeFenceRace(NodeName peer, Administer command) {
+    return ("%1$s is silent but may be running; if maintenance %2$s at different times on the two"
+            + " nodes, each may fence the other, and both lose power. Repair the link; or, if %1$s"
+            + " is definitely off, run \"ha fence-confirm %1$s\"; or run \"ha fence --yes %1$s\""
+            + " here, and nothing on %1$s. Then repeat this command")
+        .formatted(peer, command.on() ? "expires" : "ends");
   }
 
   /** {@link Administration#applyLocalSetting} assigns the version. */

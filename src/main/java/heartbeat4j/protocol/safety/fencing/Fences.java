@@ -578,6 +578,15 @@ public final class Fences {
             now, member.peer(), member.hasShutDown(), silenceConclusiveAt(member));
   }
 
+  /** The only peer, if it is silent and each node may be about to fence the other. */
+  public Optional<NodeName> opponentInFenceRace() {
+    return electorate
+        .onlyPeer()
+        .filter(it -> policy.fenceDevice().isPresent() && !it.usesLegacyProtocol())
+        .filter(it -> it.awaitsFence() && awaitReasonOf(it).isEmpty())
+        .map(PeerOwnershipState::name);
+  }
+
   /** The attempts that are delayed because this node has stalled. */
   public List<Wait> waitsAfterLocalStall(Moment now) {
     List<Wait> waits = new ArrayList<>();
