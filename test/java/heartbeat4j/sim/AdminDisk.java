@@ -6,6 +6,7 @@ import heartbeat4j.protocol.model.step.AdminState;
 import heartbeat4j.protocol.safety.resourcechange.ConfigChecksums;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /** The administrative state on one machine's disk, and since when each setting has been on. */
@@ -18,20 +19,38 @@ final class AdminDisk {
   private AdminState state = AdminState.NONE;
   private long savedAt;
   private long clusterMaintenanceEndedAt = Long.MIN_VALUE;
+  private long clusterMaintenanceCommandAt = Long.MIN_VALUE;
+  private boolean clusterMaintenanceExpired;
 
   AdminDisk(World world) {
     this.world = world;
   }
 
   void store(AdminState changed) {
+    recordClusterMaintenance(changed);
     state = changed;
     savedAt = world.wallSeconds();
     List<AdminSetting.SettingKey> on = activeSettings();
-    if (onSince.containsKey(CLUSTER_MAINTENANCE) && !on.contains(CLUSTER_MAINTENANCE)) {
-      clusterMaintenanceEndedAt = world.now();
-    }
     onSince.keySet().retainAll(on);
     on.forEach(key -> onSince.putIfAbsent(key, world.now()));
+  }
+
+  /** An expired setting keeps the version of the command that has set it. */
+  private void recordClusterMaintenance(AdminState changed) {
+    Optional<AdminSetting> before = clusterMaintenanceIn(state);
+    Optional<AdminSetting> after = clusterMaintenanceIn(changed);
+    boolean commanded = !before.map(AdminSetting::version).equals(after.map(AdminSetting::version));
+    if (before.filter(AdminSetting::on).isPresent() && after.filter(AdminSetting::on).isEmpty()) {
+      clusterMaintenanceEndedAt = world.now();
+      clusterMaintenanceExpired = !commanded;
+      clusterMaintenanceCommandAt = commanded ? world.now() : clusterMaintenanceCommandAt;
+    } else if (commanded && after.flatMap(AdminSetting::left).isPresent()) {
+      clusterMaintenanceCommandAt = world.now();
+    }
+  }
+
+  private static Optional<AdminSetting> clusterMaintenanceIn(AdminState state) {
+    return state.settings().stream().filter(it -> it.key().equals(CLUSTER_MAINTENANCE)).findAny();
   }
 
   AdminState read() {
@@ -45,6 +64,16 @@ final class AdminDisk {
   /** When cluster maintenance was last switched off here; {@link Long#MIN_VALUE} if never. */
   long clusterMaintenanceEndedAt() {
     return clusterMaintenanceEndedAt;
+  }
+
+  /** Whether it was last switched off by its expiry. */
+  boolean hasClusterMaintenanceExpired() {
+    return clusterMaintenanceExpired;
+  }
+
+  /** When a command last ended it, or gave it an expiry; {@link Long#MIN_VALUE} if never. */
+  long clusterMaintenanceCommandAt() {
+    return clusterMaintenanceCommandAt;
   }
 
   /** Whether the maintenance of a group covers the resource, in whichever line it is now. */

@@ -2,6 +2,7 @@ package heartbeat4j.sim;
 
 import static heartbeat4j.sim.Verifier.require;
 
+import heartbeat4j.protocol.membership.LocalHealth;
 import heartbeat4j.protocol.safety.fencing.FenceLog;
 import java.util.Map;
 import java.util.TreeMap;
@@ -11,8 +12,9 @@ import java.util.function.ToLongBiFunction;
  * Checks when a node may fence a peer as dead. The peer must have been silent for deadtime, and the
  * fencing node must not have stalled within the last deadtime; fencing on request is exempt. If two
  * undisturbed nodes of a pair lose each other and a fence delay is configured, their attempts must
- * begin about that delay apart, unless an operator has started one of them. If their waits begin at
- * different times, the required interval shrinks by that difference.
+ * begin about that delay apart, unless an operator has started one of them. The interval may be
+ * shorter only if maintenance expires, and a command has changed its end before the split was
+ * noticed.
  */
 final class FenceSafety {
   /** Allows for clock drift. */
@@ -90,7 +92,11 @@ final class FenceSafety {
       return;
     }
     long apart = world.now() - other;
-    long waitOffset = Math.abs(waitStart(by, here) - waitStart(victim, there));
+    boolean unnoticed =
+        (by.admin().hasClusterMaintenanceExpired() || victim.admin().hasClusterMaintenanceExpired())
+            && !hasAcceptedLateCommand(by, here)
+            && !hasAcceptedLateCommand(victim, there);
+    long waitOffset = unnoticed ? Math.abs(waitStart(by, here) - waitStart(victim, there)) : 0;
     long least =
         (long) (delay * DRIFT_FACTOR)
             - Math.max(Math.abs(here - there), waitOffset)
@@ -102,6 +108,12 @@ final class FenceSafety {
         by.name(),
         Time.text(world.now()),
         Time.text(apart));
+  }
+
+  /** Whether a command has changed the end of maintenance although the peer was certainly dead. */
+  private boolean hasAcceptedLateCommand(Machine machine, long silent) {
+    long timeout = LocalHealth.longestTimeout(world.timing().deadtime()).toNanos();
+    return machine.admin().clusterMaintenanceCommandAt() > world.now() - silent + timeout;
   }
 
   /** The wait begins after deadtime, or when cluster maintenance ends on that machine. */
