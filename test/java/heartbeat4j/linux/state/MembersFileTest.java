@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import heartbeat4j.protocol.model.Generation;
 import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.message.OwnershipReport.Echo;
 import heartbeat4j.protocol.model.policy.MemberList;
 import heartbeat4j.protocol.model.policy.Protection;
 import heartbeat4j.protocol.model.policy.ProtectionLevel;
@@ -61,7 +62,7 @@ class MembersFileTest {
   }
 
   @Test
-  void profilesOfPeersAreReadBack() {
+  void profilesAndRequestsOfPeersAreReadBack() {
     PeerProfile fenced =
         new PeerProfile(ProtectionLevel.FENCE_DEVICE, List.of("192.0.2.2", "fe80::2%eth0"));
     MemberState state =
@@ -71,7 +72,9 @@ class MembersFileTest {
             STATE.peers(),
             STATE.omittingPeers(),
             new TreeMap<>(
-                Map.of(NodeName.of("bob"), fenced, NodeName.of("carol"), PeerProfile.UNKNOWN)));
+                Map.of(NodeName.of("bob"), fenced, NodeName.of("carol"), PeerProfile.UNKNOWN)),
+            new TreeMap<>(
+                Map.of(NodeName.of("bob"), new Echo(NodeName.of("bob"), new Generation(17), 300))));
 
     open().store(state);
 

@@ -3,6 +3,7 @@ package heartbeat4j.linux.state;
 import heartbeat4j.protocol.model.Generation;
 import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.message.OwnershipReport.Echo;
 import heartbeat4j.protocol.model.policy.MemberList;
 import heartbeat4j.protocol.model.policy.Protection;
 import heartbeat4j.protocol.model.policy.ProtectionLevel;
@@ -35,14 +36,17 @@ import java.util.stream.Stream;
  * </pre>
  *
  * The profiles of the peers are in the file peer_profiles, because version 4.2.0 would report them
- * as damage after a downgrade. Each line there is {@code NODE PROTECTION ADDRESS ...}.
+ * as damage after a downgrade. Each line there is {@code NODE PROTECTION ADDRESS ...}. Likewise,
+ * the file peer_requests has lines {@code NODE GENERATION BEAT}.
  */
 public final class MembersFile {
   private static final String REMEDY = "check that all nodes have the same ha.cf";
 
   private final LineFile file;
   private final LineFile profilesFile;
+  private final LineFile requestsFile;
   private final StateWriter writer;
+  private volatile SortedMap<NodeName, Echo> writtenRequests;
   private volatile SortedMap<NodeName, PeerProfile> writtenProfiles;
   private volatile MemberState state;
 
@@ -54,7 +58,9 @@ public final class MembersFile {
   public MembersFile(Path stateDirectory, Executor writer, Consumer<String> errors) {
     this.file = new LineFile(stateDirectory.resolve("members"), errors);
     this.profilesFile = new LineFile(stateDirectory.resolve("peer_profiles"), errors);
+    this.requestsFile = new LineFile(stateDirectory.resolve("peer_requests"), errors);
     this.writtenProfiles = readProfiles();
+    this.writtenRequests = readRequests();
     this.writer = new StateWriter(writer, this::write, file::reportFailedWrite);
     this.state = parse(file.read(REMEDY));
   }
@@ -83,7 +89,12 @@ public final class MembersFile {
       }
     }
     return new MemberState(
-        lists.stream().distinct().toList(), protections, peers, omittingPeers, writtenProfiles);
+        lists.stream().distinct().toList(),
+        protections,
+        peers,
+        omittingPeers,
+        writtenProfiles,
+        writtenRequests);
   }
 
   private SortedMap<NodeName, PeerProfile> readProfiles() {
@@ -99,6 +110,22 @@ public final class MembersFile {
       }
     }
     return profiles;
+  }
+
+  private SortedMap<NodeName, Echo> readRequests() {
+    SortedMap<NodeName, Echo> requests = new TreeMap<>();
+    List<String> lines = requestsFile.read(REMEDY);
+    for (int i = 0; i < lines.size(); i++) {
+      String[] fields = lines.get(i).split(" ", -1);
+      if (lines.get(i).matches("\\S+ \\d{1,18} \\d{1,18}") && NodeName.isValid(fields[0])) {
+        NodeName node = NodeName.of(fields[0]);
+        Generation generation = new Generation(Long.parseLong(fields[1]));
+        requests.put(node, new Echo(node, generation, Long.parseLong(fields[2])));
+      } else {
+        requestsFile.reportDamaged(i, REMEDY);
+      }
+    }
+    return requests;
   }
 
   private static Optional<PeerRecord> parsePeer(String[] fields) {
@@ -160,6 +187,14 @@ public final class MembersFile {
 
   private void write() throws IOException {
     MemberState last = state;
+    if (!last.requests().equals(writtenRequests)) {
+      StringBuilder lines = new StringBuilder();
+      last.requests()
+          .forEach(
+              (node, it) -> lines.append(node + " " + it.generation() + " " + it.beat() + "\n"));
+      requestsFile.replace(lines.toString());
+      writtenRequests = last.requests();
+    }
     StringBuilder text = new StringBuilder();
     last.lists().forEach(list -> text.append("list " + list.encode() + "\n"));
     last.protections().forEach(it -> text.append("protection " + lowerCaseName(it) + "\n"));

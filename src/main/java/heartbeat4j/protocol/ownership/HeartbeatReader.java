@@ -64,6 +64,11 @@ record HeartbeatReader(
       }
     }
     if (sequence == member.peer().lastHeartbeatSequence()) {
+      if (policy.requiresMajority()
+          && (policy.fenceDevice().isPresent() || status.fence().hasDevice())
+          && (!readable || member.report().requestsVotes())) {
+        voting.electorate().memberChange().recordRequest(member.peer().toEcho());
+      }
       status.claim().ifPresent(resourceSets::onPeerClaim);
       member.report().applyConfigDigest(status.files(), readable);
       dirtyGroups.mark(voting.reportRelay().applyRelayedReports(member));

@@ -24,6 +24,7 @@ final class ClusterState {
           "admin_details",
           "peer_generations",
           "peer_profiles",
+          "peer_requests",
           "takeover_wait",
           "peer_waits",
           "director.orders",

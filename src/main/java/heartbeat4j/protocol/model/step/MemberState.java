@@ -2,6 +2,7 @@ package heartbeat4j.protocol.model.step;
 
 import heartbeat4j.protocol.model.Generation;
 import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.message.OwnershipReport.Echo;
 import heartbeat4j.protocol.model.policy.MemberList;
 import heartbeat4j.protocol.model.policy.Protection;
 import heartbeat4j.protocol.model.policy.ProtectionLevel;
@@ -22,13 +23,16 @@ import java.util.TreeSet;
  *     last heard; they would ignore its groups, also after being fenced or shut down
  * @param profiles what each peer's heartbeats have shown about it. This node has an entry while it
  *     has a tie-breaker, so that the next daemon notices its removal.
+ * @param requests the newest heartbeat in which each peer has requested votes; kept with quorum and
+ *     fencing, because this node may have given one
  */
 public record MemberState(
     List<MemberList> lists,
     SortedSet<Protection> protections,
     SortedMap<NodeName, PeerRecord> peers,
     SortedSet<NodeName> omittingPeers,
-    SortedMap<NodeName, PeerProfile> profiles) {
+    SortedMap<NodeName, PeerProfile> profiles,
+    SortedMap<NodeName, Echo> requests) {
   public static final MemberState NONE =
       new MemberState(List.of(), new TreeSet<>(), new TreeMap<>(), new TreeSet<>());
 
@@ -80,13 +84,13 @@ public record MemberState(
     }
   }
 
-  /** Without profiles, as version 4.2.0 stored it. */
+  /** Without profiles and requests, as version 4.2.0 stored it. */
   public MemberState(
       List<MemberList> lists,
       SortedSet<Protection> protections,
       SortedMap<NodeName, PeerRecord> peers,
       SortedSet<NodeName> omittingPeers) {
-    this(lists, protections, peers, omittingPeers, new TreeMap<>());
+    this(lists, protections, peers, omittingPeers, new TreeMap<>(), new TreeMap<>());
   }
 
   public MemberState {
@@ -95,5 +99,6 @@ public record MemberState(
     peers = Collections.unmodifiableSortedMap(new TreeMap<>(peers));
     omittingPeers = Collections.unmodifiableSortedSet(new TreeSet<>(omittingPeers));
     profiles = Collections.unmodifiableSortedMap(new TreeMap<>(profiles));
+    requests = Collections.unmodifiableSortedMap(new TreeMap<>(requests));
   }
 }

@@ -101,6 +101,9 @@ public final class Fences {
     storedGenerations.putAll(generations);
     generations.forEach(
         (node, known) -> electorate.findPeer(node).ifPresent(it -> it.restoreGeneration(known)));
+    for (PeerOwnershipState member : electorate.peers()) {
+      electorate.memberChange().lastRequestOf(member.name()).ifPresent(member::restoreRequest);
+    }
   }
 
   public void setPolicy(Policy changed) {

@@ -14,6 +14,7 @@ import heartbeat4j.protocol.model.message.Body;
 import heartbeat4j.protocol.model.message.MemberReport;
 import heartbeat4j.protocol.model.message.MemberReport.Stage;
 import heartbeat4j.protocol.model.message.Message;
+import heartbeat4j.protocol.model.message.OwnershipReport.Echo;
 import heartbeat4j.protocol.model.policy.MemberList;
 import heartbeat4j.protocol.model.policy.Policy;
 import heartbeat4j.protocol.model.policy.ProtectionLevel;
@@ -425,7 +426,17 @@ public final class MemberChange {
     return CommandResult.accepted();
   }
 
+  /** Stores that a peer may request votes in this heartbeat, which is its newest. */
+  public void recordRequest(Echo heartbeat) {
+    ledger.putRequest(heartbeat);
+  }
+
   // ---- queries ----
+
+  /** The last heartbeat given to {@link #recordRequest}, also by an earlier daemon. */
+  public Optional<Echo> lastRequestOf(NodeName node) {
+    return ledger.lastRequestOf(node);
+  }
 
   /** Whether a later generation of the peer is on record than the one that is being received. */
   public boolean isGenerationSuperseded(Peer peer) {

@@ -2,6 +2,7 @@ package heartbeat4j.protocol.safety.memberchange;
 
 import heartbeat4j.protocol.model.Generation;
 import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.message.OwnershipReport.Echo;
 import heartbeat4j.protocol.model.policy.MemberList;
 import heartbeat4j.protocol.model.policy.Policy;
 import heartbeat4j.protocol.model.policy.Protection;
@@ -36,6 +37,7 @@ final class MemberLedger {
   private final SortedMap<NodeName, PeerRecord> peers = new TreeMap<>();
   private final SortedSet<NodeName> omittingPeers = new TreeSet<>();
   private final SortedMap<NodeName, PeerProfile> profiles = new TreeMap<>();
+  private final SortedMap<NodeName, Echo> requests = new TreeMap<>();
   private ProtectionLevel configuredLevel = ProtectionLevel.NONE;
   private MemberList configured;
   private SortedSet<Protection> configuredProtections;
@@ -70,6 +72,7 @@ final class MemberLedger {
       peers.putAll(state.peers());
       omittingPeers.addAll(state.omittingPeers());
       profiles.putAll(state.profiles());
+      requests.putAll(state.requests());
       updateChangingFlag();
     }
   }
@@ -161,6 +164,7 @@ final class MemberLedger {
       forgetStrongerProtectionsUpTo(ProtectionLevel.FENCE_DEVICE);
     }
     profiles.keySet().removeIf(this::isRemoved);
+    requests.keySet().removeIf(this::isRemoved);
     omittingPeers.removeIf(node -> !mustBeListedBy(node));
     // A member that has missed the change will ask whether the removed nodes have stopped.
     peers
@@ -191,6 +195,16 @@ final class MemberLedger {
   }
 
   // ---- the peers ----
+
+  Optional<Echo> lastRequestOf(NodeName node) {
+    return Optional.ofNullable(requests.get(node));
+  }
+
+  void putRequest(Echo heartbeat) {
+    if (!heartbeat.equals(requests.put(heartbeat.node(), heartbeat))) {
+      markModified(Unstored.KNOWLEDGE);
+    }
+  }
 
   PeerProfile profile(NodeName node) {
     return profiles.getOrDefault(node, PeerProfile.UNKNOWN);
@@ -326,7 +340,7 @@ final class MemberLedger {
     if (unstored != Unstored.NOTHING) {
       outbox.addBeforeExitOrRejoin(
           new Action.StoreMembers(
-              new MemberState(lists, protections, peers, omittingPeers, profiles),
+              new MemberState(lists, protections, peers, omittingPeers, profiles, requests),
               unstored == Unstored.PROMISE));
       unstored = Unstored.NOTHING;
     }

@@ -13,6 +13,7 @@ import heartbeat4j.protocol.model.message.Connectivity.Report;
 import heartbeat4j.protocol.model.message.FencingState;
 import heartbeat4j.protocol.model.message.HealthReport;
 import heartbeat4j.protocol.model.message.OwnershipReport;
+import heartbeat4j.protocol.model.message.OwnershipReport.Echo;
 import heartbeat4j.protocol.model.message.OwnershipReport.Stance;
 import heartbeat4j.protocol.model.policy.Policy;
 import heartbeat4j.protocol.model.policy.VoteLease;
@@ -66,6 +67,7 @@ public final class PeerOwnershipState implements OnlyPeer {
   private Optional<OnlyPeer> legacyPeer = Optional.empty();
   private Moment reportingSince = Moment.NEVER;
   private Generation storedOrRelayedGeneration = Generation.UNKNOWN;
+  private Optional<Echo> storedRequest = Optional.empty();
   private Policy policy;
   private Duration voteTimeout;
 
@@ -301,7 +303,8 @@ public final class PeerOwnershipState implements OnlyPeer {
     hasEverReported = true;
     voteTimeout = incoming.voteTimeout();
     boolean acknowledgesUs = acknowledgement.asPeer().isPresent();
-    state = state.afterReport(acknowledgesUs, recordAndVerifyReport(peer.lastHeartbeatAt()));
+    boolean verified = recordAndVerifyReport(peer.lastHeartbeatAt(), peer.generation(), sequence);
+    state = state.afterReport(acknowledgesUs, verified);
     peer.setReceivesOurHeartbeats(peer.lastHeartbeatAt(), acknowledgesUs);
     acknowledgement.asPeer().ifPresent(abstentions::onAcknowledged);
     acknowledgement
@@ -334,7 +337,9 @@ public final class PeerOwnershipState implements OnlyPeer {
       return List.of();
     }
     onRestartedElsewhere();
-    state = state.afterIndirectReport(recordAndVerifyReport(now));
+    state =
+        state.afterIndirectReport(
+            recordAndVerifyReport(now, incoming.generation(), incoming.beat()));
     if (state.isReportCurrent() || incoming.generation().compareTo(storedOrRelayedGeneration) > 0) {
       storedOrRelayedGeneration = incoming.generation();
     }
@@ -345,10 +350,26 @@ public final class PeerOwnershipState implements OnlyPeer {
    * Records the arrival of a report; returns true once the peer has been reporting for a vote
    * timeout. The first heartbeat that this generation receives may be a delayed one, so a report
    * that does not acknowledge this node counts only after that period.
+   *
+   * <p>Delayed heartbeats can arrive for longer than that. A report never counts if it precedes a
+   * request for which an earlier daemon may have voted, because it would release that vote.
    */
-  private boolean recordAndVerifyReport(Moment receivedAt) {
+  private boolean recordAndVerifyReport(Moment receivedAt, Generation generation, long beat) {
     reportingSince = Moment.earlier(reportingSince, receivedAt);
-    return hasReportedFor(receivedAt, voteTimeout());
+    return hasReportedFor(receivedAt, voteTimeout()) && !precedesStoredRequest(generation, beat);
+  }
+
+  private boolean precedesStoredRequest(Generation generation, long beat) {
+    if (storedRequest.isEmpty()) {
+      return false;
+    }
+    int order = generation.compareTo(storedRequest.get().generation());
+    return order < 0 || (order == 0 && beat < storedRequest.get().beat());
+  }
+
+  /** Restores the peer's last request for votes that a previous daemon on this host received. */
+  public void restoreRequest(Echo heartbeat) {
+    storedRequest = Optional.of(heartbeat);
   }
 
   /** Whether the peer's present generation has been reporting for at least that long. */

@@ -173,6 +173,11 @@ public final class PeerReport {
     return stances.keySet().stream().filter(it -> stance.test(stances.get(it))).toList();
   }
 
+  /** Whether the peer waits for votes in order to start or adopt a group. */
+  public boolean requestsVotes() {
+    return stances.containsValue(Stance.ASKING) || stances.containsValue(Stance.FOUND);
+  }
+
   boolean claimsAnyGroup() {
     return haresourcesChecksum.equals(Holder.UNDEFINED)
         || entries.values().stream().anyMatch(entry -> entry.stance().holdsVotes());
