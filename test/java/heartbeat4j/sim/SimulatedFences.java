@@ -49,6 +49,7 @@ final class SimulatedFences {
   private Quality quality;
   private int failNext;
   private int hangNext;
+  private long unreachableUntil;
   private int pendingPowerOffs;
 
   SimulatedFences(World world, Quality quality, Random random) {
@@ -95,6 +96,12 @@ final class SimulatedFences {
     quality = new Quality(quality.length(), 0, 0, quality.delay(), quality.stopFailure());
     failNext = 0;
     hangNext = 0;
+    unreachableUntil = 0;
+  }
+
+  /** Makes every attempt fail that begins before that time. */
+  void makeUnreachable(long until) {
+    unreachableUntil = Math.max(unreachableUntil, until);
   }
 
   /** Makes the next attempts hang or fail. */
@@ -118,7 +125,7 @@ final class SimulatedFences {
     }
     if (hangs || length > attempt.limit().toNanos()) {
       scheduleResult(key, attempt.limit().toNanos(), Verdict.BAD, "it hangs");
-    } else if (fails) {
+    } else if (fails || world.now() < unreachableUntil) {
       scheduleResult(key, length, Verdict.BAD, "it fails");
     } else if (sparesWitness(by, victim)) {
       scheduleResult(key, length, Verdict.OK, "");

@@ -13,7 +13,7 @@ import java.util.function.UnaryOperator;
  *
  * @param subject the name of the affected object, of the code's {@link SubjectType}
  * @param text a sentence without a full stop; may quote resources and script output
- * @param nextStep what the operator should do; depends only on the code and the subject
+ * @param nextStep what the operator should do; names no group or check other than the subject
  */
 public record StatusProblem(
     Code code, Severity severity, String subject, String text, String nextStep) {
@@ -315,6 +315,9 @@ public record StatusProblem(
           case GROUP, CHECK -> label.apply(subject);
           case NODE, ADDRESS, SERVICE -> subject;
         };
-    return new StatusProblem(code, severity, name, code.summary.replace("%s", name));
+    String summary = code.summary.replace("%s", name);
+    return name.equals(subject) || !nextStep.contains(subject)
+        ? new StatusProblem(code, severity, name, summary, nextStep)
+        : new StatusProblem(code, severity, name, summary);
   }
 }
