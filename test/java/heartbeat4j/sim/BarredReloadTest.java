@@ -36,6 +36,9 @@ class BarredReloadTest extends AbstractEditedClusterTest {
           "alice 192.0.2.10 LVM::data db::small; alice postfix",
           "alice 192.0.2.10 LVM::data; alice mail db::large");
 
+  private static final List<String> MOVING =
+      List.of("alice 192.0.2.10 LVM::data db::small; bob mail");
+
   private static final List<String> HARMLESS =
       List.of(
           "alice 192.0.2.10 LVM::data; alice mail",
@@ -68,7 +71,7 @@ class BarredReloadTest extends AbstractEditedClusterTest {
   void reloadThatNeedsAStartIsRefusedUntilStartsArePossible(Bar bar) {
     impose(bar);
 
-    for (List<String> edits : List.of(REPLACING, RENAMING)) {
+    for (List<String> edits : List.of(REPLACING, RENAMING, MOVING)) {
       for (String edit : edits) {
         String refusal = requestReload(edit).orElse("accepted: " + edit);
         assertTrue(refusal.contains(bar.cause), refusal);
