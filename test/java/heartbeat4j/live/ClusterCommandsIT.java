@@ -61,12 +61,10 @@ class ClusterCommandsIT {
         succeed(add);
         loseConnection("echo '# edit' >>/etc/ha.d/ha.cf; ha apply --yes", "");
       }
-      lab.host("carol").powerCut();
-      lab.await(
-          "carol is dead",
-          () ->
-              Stream.of(alice, bob).allMatch(it -> it.statusOf(lab.host("carol")).equals("dead")));
+      powerOff(lab.host("carol"));
       applyAndUndoWithoutCarol();
+      missChangeOfAScript(lab.host("carol"));
+      powerOff(lab.host("carol"));
       succeed(remove);
 
       client.awaitAnswerFrom("alice");
@@ -134,6 +132,29 @@ class ClusterCommandsIT {
     assertTrue(output.text().contains("run the command again: " + command), output::text);
     assertTrue(bob.command("ha", "status").text().contains("run ha key rotate"));
     assertTrue(succeed(command).contains("Resuming"));
+  }
+
+  private void powerOff(LabHost host) {
+    host.powerCut();
+    lab.await(
+        host.name() + " is dead",
+        () -> Stream.of(alice, bob).allMatch(it -> it.statusOf(host).equals("dead")));
+  }
+
+  private void missChangeOfAScript(LabHost carol) {
+    succeed("echo '# edit' >>/etc/site/on-change; ha apply --yes --skip-offline");
+
+    carol.powerOn();
+    carol.startDaemon();
+
+    lab.await("all nodes report carol", () -> Stream.of(alice, carol).allMatch(this::reportsCarol));
+    carol.write("etc/site/on-change", "rwxr-xr-x", alice.read("etc/site/on-change"));
+    carol.command("ha", "reload").mustSucceed();
+    lab.await("carol has caught up", () -> Stream.of(alice, carol).noneMatch(this::reportsCarol));
+  }
+
+  private boolean reportsCarol(LabHost host) {
+    return host.command("ha", "status").text().contains("node carol is outdated");
   }
 
   private void applyAndUndoWithoutCarol() {

@@ -17,6 +17,8 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The files beyond haresources on each machine, and the records that {@code ha apply} leaves there.
@@ -33,6 +35,9 @@ final class AppliedChanges {
 
     /** The number of the last change in which the machine took part. */
     int change;
+
+    /** The numbers of the changes that this one supersedes. */
+    List<Integer> earlier = List.of();
 
     long writtenAt;
     Optional<NewerChange> stored = Optional.empty();
@@ -69,14 +74,27 @@ final class AppliedChanges {
 
   /** Gives the machine the newest files and their record, and reloads its daemon. */
   void apply(Machine machine, List<Group> haresources) {
-    diskOf(machine).change = newestChange;
+    record(diskOf(machine));
     copyByHand(machine, haresources);
+  }
+
+  private void record(Disk disk) {
+    disk.change = newestChange;
+    disk.earlier = IntStream.range(1, newestChange).boxed().toList();
+  }
+
+  /** Records the machine's own files as a change that supersedes none that it has missed. */
+  private void acceptOldFiles(Machine machine) {
+    Disk disk = diskOf(machine);
+    disk.earlier = Stream.concat(disk.earlier.stream(), Stream.of(disk.change)).toList();
+    disk.change = ++newestChange;
+    machine.reload(machine.groups());
   }
 
   /** Completes the last change on a machine that has got its files by hand. */
   void recordNewestChange(Machine machine) {
     if (diskOf(machine).change < newestChange) {
-      diskOf(machine).change = newestChange;
+      record(diskOf(machine));
       machine.input(engine -> load(machine, engine));
     }
   }
@@ -89,8 +107,8 @@ final class AppliedChanges {
   }
 
   /**
-   * A scenario's command: "copy NODES", or "apply NODES" with nothing, "check", "volume RESOURCE"
-   * or "with LINE; LINE".
+   * A scenario's command: "copy NODES", "force-apply NODE", or "apply NODES" with nothing, "check",
+   * "volume RESOURCE" or "with LINE; LINE".
    */
   void command(String... words) {
     List<Group> file = world.groups();
@@ -107,10 +125,10 @@ final class AppliedChanges {
       if (!List.of(words[1].split(",")).contains(machine.name().text())) {
         continue;
       }
-      if (words[0].equals("copy")) {
-        copyByHand(machine, file);
-      } else {
-        apply(machine, file);
+      switch (words[0]) {
+        case "copy" -> copyByHand(machine, file);
+        case "force-apply" -> acceptOldFiles(machine);
+        default -> apply(machine, file);
       }
     }
   }
@@ -185,9 +203,7 @@ final class AppliedChanges {
 
   private Optional<LoadedChange.Applied> recordOf(Disk disk, SortedMap<String, String> files) {
     SortedSet<String> earlier = new TreeSet<>();
-    for (int change = 1; change < disk.change; change++) {
-      earlier.add("c" + change);
-    }
+    disk.earlier.forEach(change -> earlier.add("c" + change));
     world.machines().forEach(it -> earlier.add(ChangeComparison.noChangeId(it.name())));
     return Optional.of(
             new LoadedChange.Applied("c" + disk.change, earlier, new TreeSet<>(files.keySet())))

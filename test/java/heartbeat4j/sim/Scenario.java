@@ -275,6 +275,7 @@ final class Scenario {
       case "wake" -> machine(words[1]).wakeUp();
       case "freeze" -> machine(words[1]).freeze();
       case "thaw" -> machine(words[1]).thaw();
+      case "apply", "copy", "force-apply" -> world().changes().command(words);
       case "reload" -> reload(words);
       // restart NODE SECONDS: a planned restart that leaves resources running
       case "restart" -> machine(words[1]).restart(Integer.parseInt(words[2]));

@@ -254,6 +254,19 @@ class ApplyTest {
   }
 
   @Test
+  void outdatedSurvivorKeepsItsFilesOnlyByForce() {
+    changeWithoutBob();
+    alice.powerOff();
+    bob.reportsOutdated = true;
+    String missed = bob.loadedChange.applied().orElseThrow().id();
+
+    assertRefused("only the offline node alice can have the newest files", bob, Mode.SKIP_OFFLINE);
+    apply(bob, Mode.SKIP_OFFLINE, Mode.FORCE);
+
+    assertTrue(bob.loadedChange.applied().orElseThrow().earlier().contains(missed));
+  }
+
+  @Test
   void propagationDoesNotHideThatANodeIsOutdated() {
     createPair(true);
     alice.write("floatip.conf", "rw-------", "timeout=1\n");

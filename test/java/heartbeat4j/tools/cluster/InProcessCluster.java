@@ -205,6 +205,7 @@ final class InProcessCluster {
     boolean ignoresReloads;
     boolean off;
     boolean runsVersion42;
+    boolean reportsOutdated;
 
     /** Set by a test that has restored its files; cleared by a reload. */
     boolean hasOldKey;
@@ -315,6 +316,7 @@ final class InProcessCluster {
                   .filter(it -> !it.members().equals(members()))
                   .map(it -> it.name + " has other members")
                   .toList(),
+              reportsOutdated,
               false,
               List.of()));
     }

@@ -18,6 +18,7 @@ import heartbeat4j.protocol.ownership.ConfigMismatches;
 import heartbeat4j.protocol.ownership.OwnershipView;
 import heartbeat4j.protocol.ownership.RuleContext;
 import heartbeat4j.protocol.resources.LocalServices;
+import heartbeat4j.protocol.resources.MissedChanges;
 import heartbeat4j.protocol.resources.admin.Administration;
 import heartbeat4j.protocol.safety.memberchange.MemberChange;
 import java.time.Duration;
@@ -42,6 +43,7 @@ public final class ClusterAssessment {
   private final Administration admin;
   private final ConfigMismatches mismatches;
   private final MemberChange memberChange;
+  private final MissedChanges missedChanges;
   private final LocalServices services;
   private final LocalReporter localReporter;
   private Policy policy;
@@ -68,6 +70,7 @@ public final class ClusterAssessment {
     this.admin = context.condition().admin();
     this.mismatches = context.mismatches();
     this.memberChange = context.condition().memberChange();
+    this.missedChanges = context.condition().missedChanges();
     this.services = context.resources().localServices();
     this.localReporter = new LocalReporter(services, context.condition(), ownership, pings);
     this.policy = policy;
@@ -161,6 +164,12 @@ public final class ClusterAssessment {
   public List<Finding> findings(Moment now) {
     Map<NodeName, ServiceReport> reports = collectReports(now);
     List<Finding> findings = new ArrayList<>();
+    for (NodeName node : policy.nodes()) {
+      missedChanges
+          .outdatedNodes()
+          .describe(node)
+          .ifPresent(text -> findings.add(new Finding(Kind.NODE_OUTDATED, node.text(), text)));
+    }
     List<GroupAssessment> groups = assessGroups(now, reports);
     for (GroupAssessment group : groups) {
       findings.addAll(group.findings(now, differences, policy));

@@ -16,6 +16,7 @@ import java.util.stream.Stream;
  *
  * @param silentMillis for each active peer, the time since its last heartbeat
  * @param differences how the nodes or the resources differ from the loaded files
+ * @param outdated whether this node knows that it has missed a change; false before 4.4.0
  * @param busy whether a group is starting or stopping
  * @param problems all problems of {@code ha status}, each with its remedy
  */
@@ -25,6 +26,7 @@ public record DaemonView(
     Optional<StatusDocument.Keys> keys,
     List<Placed> groups,
     List<String> differences,
+    boolean outdated,
     boolean busy,
     List<String> problems) {
   /** A group, its state in the cluster, and the nodes on which it has that state. */
@@ -56,6 +58,8 @@ public record DaemonView(
         status.keys(),
         groups,
         differences,
+        status.findings(Finding.Kind.NODE_OUTDATED).stream()
+            .anyMatch(it -> it.subject().equals(status.self())),
         busy,
         Stream.concat(
                 status.problems().stream().map(it -> it.text() + "; next: " + it.nextStep()),

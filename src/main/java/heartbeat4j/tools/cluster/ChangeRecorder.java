@@ -48,6 +48,8 @@ final class ChangeRecorder {
   void prepare(boolean undo) {
     Change change =
         base.filter(it -> !undo && nodes.stream().noneMatch(node -> departs(node, it)))
+            // Only a new change ends the wait for files that no reachable node has.
+            .filter(_ -> !OfflineMembers.areAllOutdated(nodes))
             .orElseGet(() -> newChange(undo));
     nodes.stream()
         .filter(it -> it.keepsHistory && !it.lastChange().equals(Optional.of(change)))

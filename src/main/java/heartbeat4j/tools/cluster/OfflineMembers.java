@@ -3,6 +3,7 @@ package heartbeat4j.tools.cluster;
 import heartbeat4j.config.ConfigFiles;
 import heartbeat4j.config.model.Directive;
 import heartbeat4j.tools.agent.AppliedFiles;
+import heartbeat4j.tools.agent.DaemonView;
 import heartbeat4j.tools.agent.NodeFile;
 import heartbeat4j.tools.agent.NodeFiles;
 import heartbeat4j.tools.remote.NodeException;
@@ -111,6 +112,13 @@ record OfflineMembers(
     List<String> objections =
         failures.keySet().stream().flatMap(it -> objectionsToSkipping(it, force)).toList();
     if (skipOffline && objections.isEmpty()) {
+      if (!force && areAllOutdated(nodes)) {
+        throw new NodeException(
+            ("the reachable nodes are outdated, and only the offline %s can have the newest"
+                    + " files\nnothing was changed; start that node, or copy its files here and"
+                    + " run ha reload; --force uses the outdated files instead")
+                .formatted(names()));
+      }
       coordinator.print("Skipping the offline " + names());
       return;
     }
@@ -123,6 +131,12 @@ record OfflineMembers(
                 + " on the other nodes"
             : "nothing was changed; --skip-offline skips only a node that is off");
     throw new NodeException(String.join("\n", report));
+  }
+
+  /** Whether there are running daemons, and each of them knows that it has missed a change. */
+  static boolean areAllOutdated(List<ClusterNode> nodes) {
+    List<DaemonView> daemons = nodes.stream().flatMap(it -> it.daemon.stream()).toList();
+    return !daemons.isEmpty() && daemons.stream().allMatch(DaemonView::outdated);
   }
 
   private Stream<String> objectionsToSkipping(String name, boolean force) {

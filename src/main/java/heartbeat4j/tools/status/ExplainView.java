@@ -7,6 +7,7 @@ import heartbeat4j.protocol.model.status.StatusDocument.Decision;
 import heartbeat4j.protocol.model.status.StatusDocument.GroupView;
 import heartbeat4j.protocol.model.status.StatusDocument.Node;
 import heartbeat4j.protocol.model.status.StatusDocument.ResourceView;
+import heartbeat4j.protocol.model.status.StatusProblem;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -102,6 +103,7 @@ record ExplainView(StatusDocument document, List<String> scriptErrors) {
         .filter(wait -> isRelevantToGroup(wait, group))
         .forEach(wait -> lines.add("  waits         " + wait));
     document.describeFindings(group).forEach(text -> lines.add("  note          " + text));
+    describeOutdatedNodes(_ -> true).forEach(text -> lines.add("  note          " + text));
     lines.add("  on this node  " + group.state() + ": " + group.reason());
     for (ResourceView resource : group.resources()) {
       String lastRun = resource.lastRun().isEmpty() ? "not run yet" : resource.lastRun();
@@ -151,6 +153,7 @@ record ExplainView(StatusDocument document, List<String> scriptErrors) {
     if (diagnosis != null) {
       lines.add("  because       " + diagnosis);
     }
+    describeOutdatedNodes(node.name()::equals).forEach(it -> lines.add("  note          " + it));
     node.version().ifPresent(version -> lines.add("  version       " + version));
     document
         .admin()
@@ -172,6 +175,12 @@ record ExplainView(StatusDocument document, List<String> scriptErrors) {
     addDecisions(
         lines, decision -> Mentions.in(textWithReason(decision)).containsNode(node.name()));
     return lines.toString();
+  }
+
+  private Stream<String> describeOutdatedNodes(Predicate<String> nodes) {
+    return document.problems().stream()
+        .filter(it -> it.code() == StatusProblem.Code.NODE_OUTDATED && nodes.test(it.subject()))
+        .map(it -> it.text() + "; " + it.nextStep());
   }
 
   private static String describeFence(Status.Fence fence) {

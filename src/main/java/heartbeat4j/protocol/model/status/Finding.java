@@ -34,6 +34,8 @@ public record Finding(Kind kind, String subject, String text) {
     UNMANAGED(Code.GROUP_UNMANAGED, Severity.WARNING),
     /** The subject is the peer whose configuration differs from this node's. */
     CONFIGURATION_DIFFERS(Code.CONFIGURATION_DIFFERS, Severity.WARNING),
+    /** The subject is a member, possibly this one, that has missed an applied change. */
+    NODE_OUTDATED(Code.NODE_OUTDATED, Severity.WARNING),
     /** The subject is a possible owner that lacks the fence device that another one has. */
     PROTECTION_DIFFERS(Code.PROTECTION_DIFFERS, Severity.WARNING),
     /** The subject is this node, whose resources do not match its haresources yet. */

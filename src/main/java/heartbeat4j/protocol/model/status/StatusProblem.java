@@ -265,6 +265,10 @@ public record StatusProblem(
         SubjectType.NODE,
         "the configuration of %s differs",
         "on this node (or on %s, to keep a manual edit there), run\nha apply"),
+    NODE_OUTDATED(
+        SubjectType.NODE,
+        "node %s is outdated",
+        "to give %s the newest files, run on any node\nha apply"),
     RELOAD_INCOMPLETE(
         SubjectType.NODE,
         "the resources on %s do not match its haresources",

@@ -18,6 +18,7 @@ public record StatusProblems(List<StatusProblem> list) {
           Code.NO_QUORUM,
           Code.OBSERVER_DIFFERENCE,
           Code.CONFIGURATION_DIFFERS,
+          Code.NODE_OUTDATED,
           Code.MEMBERS_DIFFER,
           Code.REMOVED_NODE_ALIVE,
           Code.REMOVED_NODE_SILENT,
