@@ -121,7 +121,7 @@ public record StatusProblem(
     DEVICE_IN_USE(
         SubjectType.NODE,
         "the kernel of %s has not released a disk",
-        "on %s, end what holds the device; to see the holder, run\nha status"),
+        "on %s, end what holds the device"),
     MEMBERS_NOT_LOADED(
         SubjectType.NODE,
         "%s would start with other cluster settings than it has loaded",
