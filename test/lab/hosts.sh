@@ -19,6 +19,8 @@ usage: [LAB=name] hosts.sh COMMAND ...
   freeze HOST | thaw HOST  the same with the cgroup freezer, which sends no signal
   short HOST KIND          a shortage of tasks, descriptors or memory, or a frozen disk, until
                            standard input closes (shortages.sh); check_shortages tests the machine
+  freeze_shared HOST       freeze the shared disk's file system, if the host has mounted it;
+                           thaw_shared HOST undoes that; check_shared_disk tests the machine
   power_cut HOST           power loss: every process, address and route is gone, the disk stays
   power_on HOST            boot it again (nothing is started)
   cut HOST [LINK] [WAY]    pull the cable of eth0 or eth1; WAY out: drop only outbound packets,
@@ -41,6 +43,7 @@ With LAB_INIT=systemd each host has a systemd of its own as process 1 (systemd.s
 HEARTBEAT_LAZY_JIT is passed to the hosts' commands and to the services of their systemd.
 With LAB_SYSTEM=own a host has a private overlay of the root file system (system.sh).
 With LAB_DISK=own the daemon's state and logs are on a disk that the command short can freeze.
+With LAB_SHARED_DISK=on all hosts have one disk with ext4, to mount on /run/data (shared-disk.sh).
 Exit codes: 0 success, 1 failure, 2 usage error, 4 not possible on this machine.
 TEXT
 }
@@ -106,6 +109,7 @@ boot() { # boot HOST: makes the namespaces and waits until process 1 has arrange
     if [ "${LAB_INIT:-}" = systemd ] && [ "$host" != switch ]; then
         find_group "$host" && mkdir -p "$group" || fail "this machine has no control groups of version 2" 4
     fi
+    on_shared_disk "$host" connect_shared || fail "the shared disk cannot be connected to $host" 4
     read -r -t $boot_seconds_max _ < <(
         exec </dev/null 2>"$lab/$host/boot.error"
         # systemd manages the cgroup that it starts in.
@@ -134,7 +138,8 @@ boot_failure() {
 
 # The hosts' reboot command: it logs the reason, and reboots only inside a lab host.
 reboot='echo "$HA_REASON" >>/var/log/reboots
-    grep -q process-one /proc/1/cmdline && exec /sbin/reboot -n -f -f'
+    grep -q process-one /proc/1/cmdline && { [ ! -e /run/lab-reset ] || sh /run/lab-reset; } &&
+        exec /sbin/reboot -n -f -f'
 
 inside() { # inside HOST CMD...: all namespaces, a clean environment
     local pid path host=$1
@@ -162,6 +167,7 @@ process_one() {
     read -r pid _ </proc/self/stat
     set -e
     [ "$host" = switch ] || arrange_disk "$host"
+    on_shared_disk "$host" arrange_shared
     if [ "${LAB_SYSTEM:-}" = own ] && [ "$host" != switch ]; then
         # shellcheck source=/dev/null
         . "${self%/*}/system.sh"
@@ -376,6 +382,7 @@ up() {
     echo "$LAB_LINKS" >"$lab/links"
     echo "${LAB_PATH:-/usr/share/heartbeat}" >"$lab/path"
     printf '%s\n' "$@" >"$lab/names"
+    if [ "${LAB_SHARED_DISK:-}" = on ]; then load_shared_disk && make_shared_disk "$@"; fi
     boot switch
     wire_switch
     find_cards
@@ -426,6 +433,7 @@ power_cut() {
     echo "$EPOCHREALTIME" >"$lab/$1/power_cut"
     # A host without power answers nothing, so disable its ports before its processes end.
     on_ports bridge 'link set dev PORT state 0' "$1" "${cards[@]}"
+    on_shared_disk "$1" disconnect_shared || fail "the shared disk cannot be disconnected from $1"
     # Killing process 1 kills all processes of the host; none can clean up.
     kill -9 "$pid" 2>/dev/null
     unplug "$1" "${cards[@]}"
@@ -437,6 +445,7 @@ await_off() {
     local group finder
     # A process that waits for a frozen disk cannot die.
     thaw_disk "$1"
+    wait_until on_shared_disk "$1" release_shared || fail "the kernel keeps the shared disk of $1 open"
     wait_until is_off "$1" || fail "host $1 does not die (its process 1 is in $lab/$1/init)"
     for finder in find_group find_task_group; do
         ! $finder "$1" || [ ! -d "$group" ] || wait_until remove_group "$group"
@@ -578,6 +587,12 @@ thaw() {
 # shellcheck source=/dev/null
 load_shortages() { . "${self%/*}/shortages.sh"; }
 
+# shellcheck source=/dev/null
+load_shared_disk() { . "${self%/*}/shared-disk.sh"; }
+
+# on_shared_disk HOST FUNCTION: does nothing for a host without one
+on_shared_disk() { [ ! -s "$lab/$1/loop" ] || { load_shared_disk && with_shared_disk "$@"; }; }
+
 has_own_disk() { [ -e "$lab/$1/disk.img" ] && mountpoint -q "$lab/$1/lib"; }
 
 # fsfreeze acts on whatever file system contains the path. lost+found exists only on the host's disk,
@@ -667,6 +682,7 @@ down() {
     done
     for host in "${hosts[@]}" switch; do
         await_off "$host"
+        on_shared_disk "$host" remove_shared
         ! has_own_disk "$host" || umount --lazy "$lab/$host/lib"
     done
     if ! rm -rf --one-file-system "$lab" 2>/dev/null; then
@@ -683,7 +699,7 @@ main() {
     check_names
     case $command in
         run | start | daemon | kill | pause | resume | freeze | thaw | card | short | \
-            power_cut | power_on | cut | heal | part | join | state)
+            freeze_shared | thaw_shared | power_cut | power_on | cut | heal | part | join | state)
             [ $# -gt 0 ] || fail "$command: which host?" 2
             [ -e "$lab/names" ] || fail "there is no lab $LAB in $LAB_ROOT; make it with: up HOST..." ;;
     esac
@@ -695,6 +711,8 @@ main() {
         kill | pause | resume) on_daemon "$1" "${command}_family" || fail "no daemon runs on $1" ;;
         power_cut | power_on | freeze | thaw) "$command" "$1" ;;
         short | check_shortages) load_shortages && "$command" "$@" ;;
+        freeze_shared | thaw_shared) on_shared_disk "$1" "$command" ;;
+        check_shared_disk) load_shared_disk && check_shared_disk ;;
         card) unplug "$1" "${2:-eth0}"; wire "$1" "${2:-eth0}" ;;
         cut) cut_cable "$@" ;;
         heal) heal_cable "$@" ;;

@@ -49,6 +49,7 @@ final class BlackBox implements AutoCloseable {
   private final Setup setup;
   private final List<MockWatchdog> watchdogs = new ArrayList<>();
   final BlackBoxShortages shortages;
+  final BlackBoxFileSystem fileSystem;
   private int revision;
   private String preferred = "alice";
 
@@ -62,6 +63,7 @@ final class BlackBox implements AutoCloseable {
     cluster = new DiskCluster(lab, setup.nodes, DIRECTIVES + setup.directives, haresources());
     this.setup = setup;
     shortages = new BlackBoxShortages(this, journal);
+    fileSystem = new BlackBoxFileSystem(this, journal);
     lab.hosts().forEach(this::prepare);
   }
 
@@ -79,22 +81,18 @@ final class BlackBox implements AutoCloseable {
     return watchdogs.stream().skip(lab.hosts().indexOf(host)).findFirst();
   }
 
-  /** Ends the host's process 1 directly: a watchdog does not wait for a script to start. */
   private void reset(LabHost host) {
-    host.namespaces()
-        .process()
-        .flatMap(ProcessHandle::of)
-        .ifPresent(ProcessHandle::destroyForcibly);
+    fileSystem.disk.resetHost(host);
     journal.accept("    the watchdog resets " + host.name());
   }
 
   /** The second line has no address, whose conflict detection would protect the disk. */
   private String haresources() {
     return """
-        %s %s Writer::disk Svc::db
-        %s %s Writer::disk Svc::web
+        %1$s %2$s %4$s Writer::disk Svc::db
+        %1$s %3$s %4$s Writer::disk Svc::web
         """
-        .formatted(preferred, dbGroup(), preferred, webGroup());
+        .formatted(preferred, dbGroup(), webGroup(), SharedDisk.RESOURCE);
   }
 
   /** Sets the node that haresources names, from the next {@link #updateFiles} on. */
@@ -118,13 +116,15 @@ final class BlackBox implements AutoCloseable {
       disturb(fault, () -> {});
       cluster.start();
     }
+    fileSystem.awaitNewFile();
   }
 
   LabHost target(DiskFault fault) {
     List<LabHost> hosts = cluster.members();
     // During a member change, the last writer may have left and a new host may be missing.
     int first = Math.max(0, hosts.indexOf(cluster.writer()));
-    return hosts.get((first + fault.target()) % hosts.size());
+    int offset = fault.kind().holdsFileSystem() ? 0 : fault.target();
+    return hosts.get((first + offset) % hosts.size());
   }
 
   /** Injects the fault, runs the action before the repair, and waits for no recovery. */
@@ -191,11 +191,7 @@ final class BlackBox implements AutoCloseable {
       case OUTBOUND_CUT -> cut(target, others, "out");
       case PARTIAL_CUT ->
           cut(target, others.stream().filter(h -> h != peer || others.size() == 1).toList(), "out");
-      case SERVICE_DEATH -> {
-        target.setBehavior("web", "start", "exit", "1");
-        logIfFailed(target.run("rm", "-f", "/run/svc-web"));
-        yield () -> target.clearBehavior("web", "start", "exit");
-      }
+      case SERVICE_DEATH -> killService(target);
       case RELOAD -> {
         renameGroups(others);
         yield () -> reload(target);
@@ -206,16 +202,28 @@ final class BlackBox implements AutoCloseable {
         yield () -> updateFiles(target);
       }
       case MOVE -> {
-        Shell.Output move = target.command("ha", "move", webGroup(), peer.name());
-        logIfFailed(move);
-        if (move.exit() != 0) {
-          logIfFailed(target.command("hb_standby", "all"));
-        }
+        move(target, peer);
         yield () -> {};
       }
+      case FROZEN_FILE_SYSTEM, MOUNT_NAMESPACE -> fileSystem.inject(fault, target, peer);
       case TASK_SHORTAGE, DESCRIPTOR_SHORTAGE, MEMORY_SHORTAGE, FROZEN_DISK ->
           shortages.inject(fault, target, peer);
     };
+  }
+
+  /** Returns the repair; until then, the service does not start on that host. */
+  Runnable killService(LabHost host) {
+    host.setBehavior("web", "start", "exit", "1");
+    logIfFailed(host.run("rm", "-f", "/run/svc-web"));
+    return () -> host.clearBehavior("web", "start", "exit");
+  }
+
+  void move(LabHost from, LabHost to) {
+    Shell.Output move = from.command("ha", "move", webGroup(), to.name());
+    logIfFailed(move);
+    if (move.exit() != 0) {
+      logIfFailed(from.command("hb_standby", "all"));
+    }
   }
 
   /** The cluster may have fenced the host already. */
@@ -280,7 +288,8 @@ final class BlackBox implements AutoCloseable {
   @Override
   public void close() {
     // The watchdogs guard until the last record is checked.
-    try (cluster) {
+    try (cluster;
+        fileSystem) {
       shortages.close();
     } finally {
       watchdogs.forEach(MockWatchdog::close);

@@ -27,9 +27,12 @@ final class BlackBoxBench {
   private int shortages;
   private int shortagesWithRefusal;
   private int memberChanges;
+  private int holds;
+  private long files;
   private long records;
   private int handovers;
   private int violations;
+  private int damages;
   private int otherFailures;
 
   private BlackBoxBench(Setup setup, long seed) {
@@ -55,12 +58,12 @@ final class BlackBoxBench {
       List<Future<BlackBoxBench>> results = threads.invokeAll(runs);
       System.out.println(
           "| Setup | Seed | Faults | Member changes | Shortages | With a refusal |"
-              + " Records | Handovers | Two writers | Other failures |");
-      System.out.println("| --- | --: | --: | --: | --: | --: | --: | --: | --: | --: |");
+              + " Holds | Files | Records | Handovers | Two writers | Damage | Other failures |");
+      System.out.println("| --- |" + " --: |".repeat(12));
       for (Future<BlackBoxBench> result : results) {
         BlackBoxBench bench = result.get();
         System.out.println(bench.row());
-        failed |= bench.violations + bench.otherFailures > 0;
+        failed |= bench.violations + bench.damages + bench.otherFailures > 0;
       }
     }
     System.exit(failed ? 1 : 0);
@@ -107,12 +110,15 @@ final class BlackBoxBench {
       shortagesWithRefusal += box.shortages.withRefusal();
       records += log.records();
       handovers += log.handovers();
-      violations += log.violations().isEmpty() ? 0 : 1;
+      holds += box.fileSystem.holds();
+      files += box.fileSystem.acknowledgedFiles();
+      violations += log.violations().isEmpty() && !box.fileSystem.wasOpenTwice() ? 0 : 1;
+      damages += box.fileSystem.isDamaged() ? 1 : 0;
     }
   }
 
   private String row() {
-    return "| %s | %d | %d | %d | %d | %d | %d | %d | %d | %d |"
+    return "| %s | %d | %d | %d | %d | %d | %d | %d | %d | %d | %d | %d | %d |"
         .formatted(
             setup,
             seed,
@@ -120,9 +126,12 @@ final class BlackBoxBench {
             memberChanges,
             shortages,
             shortagesWithRefusal,
+            holds,
+            files,
             records,
             handovers,
             violations,
+            damages,
             otherFailures);
   }
 }

@@ -26,14 +26,14 @@ class BlackBoxIT {
   /** The three series together contain every kind of fault but the shortages. */
   private static final int FAULTS = 6;
 
-  private static final long PAIR_SEED = 6;
-  private static final long FENCED_SEED = 68;
-  private static final long WATCHDOG_SEED = 71;
+  private static final long PAIR_SEED = 244_250;
+  private static final long FENCED_SEED = 178_337;
+  private static final long WATCHDOG_SEED = 13_266;
 
   @BeforeEach
-  void needShortages() {
+  void needDisksAndShortages() {
     LabCondition.need(Pair.JJ);
-    Shell.Output check = Lab.checkShortages();
+    Shell.Output check = Lab.checkOwnDisks();
     LabCondition.need(check.exit() == 0, check.line());
   }
 
@@ -99,6 +99,23 @@ class BlackBoxIT {
       assertEquals(4, box.shortages.withRefusal(), box.cluster.lab::diagnostics);
       box.shortages.assertEveryPartWorks(owner);
     }
+  }
+
+  @Test
+  void aFileSystemThatIsFrozenOrInAContainerMovesOnlyWhenItsKernelHasReleasedIt() {
+    try (BlackBox box = new BlackBox(Setup.FENCED_PAIR, journal(Setup.FENCED_PAIR))) {
+      box.cluster.start();
+
+      box.fileSystem.holdUntilStopWaits(hold(Kind.FROZEN_FILE_SYSTEM, Demand.MOVE));
+      box.fileSystem.holdUntilStopWaits(hold(Kind.MOUNT_NAMESPACE, Demand.MOVE));
+      box.play(hold(Kind.FROZEN_FILE_SYSTEM, Demand.PEER_FAILURE));
+
+      assertEquals(3, box.fileSystem.holds());
+    }
+  }
+
+  private static DiskFault hold(Kind kind, Demand demand) {
+    return new DiskFault(kind, Mode.NORMAL, 0, 0, Duration.ofSeconds(1), demand, 1);
   }
 
   /** Hits the owner for longer than deadtime, so that its peer would notice lost heartbeats. */

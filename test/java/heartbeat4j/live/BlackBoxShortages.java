@@ -86,7 +86,7 @@ final class BlackBoxShortages implements AutoCloseable {
     return target;
   }
 
-  private boolean isSettled() {
+  boolean isSettled() {
     return cluster.writer().serves("web")
         && cluster.writer().serves("db")
         && cluster.members().stream().noneMatch(it -> it.rscStatus().equals("transition"));

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * A cluster whose resource {@code Writer::disk} appends to one file that all hosts share. Every
@@ -33,6 +34,7 @@ final class DiskCluster implements AutoCloseable {
   private final WriteLog log = new WriteLog();
   private List<LabHost> members;
   private long bytesRead;
+  private Supplier<Optional<String>> otherViolation = Optional::empty;
 
   /** Builds the hosts; no daemon runs yet. The directives overrule the timings set here. */
   DiskCluster(int nodes, String directives, String haresources) {
@@ -182,10 +184,15 @@ final class DiskCluster implements AutoCloseable {
         });
   }
 
+  /** Adds a second source of evidence for two writers. */
+  void failOn(Supplier<Optional<String>> violation) {
+    otherViolation = violation;
+  }
+
   private void assertOneWriterAtATime() {
-    List<String> violations = log().violations();
-    if (!violations.isEmpty()) {
-      throw Safety.violation(violations.getFirst() + "\n" + lab.diagnostics());
+    Optional<String> violation = log().violations().stream().findFirst().or(otherViolation);
+    if (violation.isPresent()) {
+      throw Safety.violation(violation.get() + "\n" + lab.diagnostics());
     }
   }
 

@@ -14,7 +14,7 @@ import java.util.Random;
  * @param target counted from the host that writes: 0 is that host
  * @param peer the index, among the other hosts, of the second host that some faults involve
  * @param length until the repair, unless the disk has moved before
- * @param demand the work that arises during a shortage
+ * @param demand the work that arises during a shortage, or while the file system is held
  * @param spare how many tasks, descriptors or steps of memory are free at the end of a shortage
  */
 record DiskFault(
@@ -39,6 +39,10 @@ record DiskFault(
     RELOAD_AND_KILL,
     /** One of the two lines is moved to the peer; if that is refused, the target goes standby. */
     MOVE,
+    /** A backup freezes the shared file system on the writer, which then has to give it up. */
+    FROZEN_FILE_SYSTEM,
+    /** The same while a private mount namespace on the writer has a copy of the mount. */
+    MOUNT_NAMESPACE,
     /** The daemon and its scripts can create no process or thread. */
     TASK_SHORTAGE,
     /** They can open no file, pipe or socket. */
@@ -48,12 +52,19 @@ record DiskFault(
     /** Every write of the daemon to its logs and its state blocks. */
     FROZEN_DISK;
 
+    boolean holdsFileSystem() {
+      return this == FROZEN_FILE_SYSTEM || this == MOUNT_NAMESPACE;
+    }
+
     boolean isShortage() {
       return compareTo(TASK_SHORTAGE) >= 0;
     }
   }
 
-  /** What the target has to do during a shortage, besides answering a command. */
+  /**
+   * What the target has to do during a shortage, besides answering a command. While the writer's
+   * file system is held, a service dies there, the disk is moved away, or the writer loses power.
+   */
   enum Demand {
     /** Its monitors; a move instead if it runs none, or if only its disk is frozen. */
     MONITOR,

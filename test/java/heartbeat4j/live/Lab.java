@@ -46,6 +46,7 @@ final class Lab implements AutoCloseable {
     environment.put("LAB_INIT", "");
     environment.put("LAB_SYSTEM", "");
     environment.put("LAB_DISK", "");
+    environment.put("LAB_SHARED_DISK", "");
     environment.put("LAB_PACKAGES", "heartbeat resource-agents cluster-glue nginx-common");
     environment.put("LAB_ETC", pair.etc().toString());
     environment.put("LAB_PATH", pair.commands().toString());
@@ -65,9 +66,10 @@ final class Lab implements AutoCloseable {
     }
   }
 
-  /** Fails, with the reason, where a {@link Shortage} is not possible. */
-  static Shell.Output checkShortages() {
-    return Shell.run(commandLine(List.of("check_shortages")));
+  /** Fails, with the reason, where {@link #withOwnDisks} or a {@link Shortage} is not possible. */
+  static Shell.Output checkOwnDisks() {
+    Shell.Output shortages = Shell.run(commandLine(List.of("check_shortages")));
+    return shortages.exit() != 0 ? shortages : Shell.run(commandLine(List.of("check_shared_disk")));
   }
 
   static Lab up(Pair pair, int links, String... names) {
@@ -118,9 +120,9 @@ final class Lab implements AutoCloseable {
     return build(pair, links, Map.of(), names);
   }
 
-  /** Like {@link #build}, for hosts whose disk a {@link Shortage} can freeze. */
+  /** Like {@link #build}, with a {@link SharedDisk}, and local disks that a shortage can freeze. */
   static Lab withOwnDisks(String... names) {
-    return build(Pair.JJ, 1, Map.of("LAB_DISK", "own"), names);
+    return build(Pair.JJ, 1, Map.of("LAB_DISK", "own", "LAB_SHARED_DISK", "on"), names);
   }
 
   private static Lab build(Pair pair, int links, Map<String, String> options, String... names) {
