@@ -39,6 +39,7 @@ final class OfflineApplyChaos {
   }
 
   void begin() {
+    world.verifier().outdatedNodes().setEnabled(false);
     if (random.nextBoolean()) {
       world
           .scheduler()
@@ -46,11 +47,16 @@ final class OfflineApplyChaos {
     }
   }
 
+  /** Call after the last edit has reached all machines. */
+  void heal() {
+    world.machines().forEach(world.changes()::recordNewestChange);
+  }
+
   private void act() {
     switch (random.nextInt(4)) {
       case 0 -> apply("REPAIR", world.groups());
       case 1 -> {
-        previous.ifPresent(file -> apply("UNDO", file));
+        previous.ifPresent(file -> applyNew("UNDO", file));
         previous = Optional.empty();
       }
       default -> {
@@ -68,8 +74,13 @@ final class OfflineApplyChaos {
   private void change() {
     if (!reloads.isHealed()) {
       previous = Optional.of(world.groups());
-      apply("APPLY", editor.edit(world.groups()));
+      applyNew("APPLY", editor.edit(world.groups()));
     }
+  }
+
+  private void applyNew(String command, List<Group> file) {
+    world.changes().beginChange();
+    apply(command, file);
   }
 
   /** Unlike the command, it does not wait until the absent nodes are declared dead. */
@@ -80,7 +91,7 @@ final class OfflineApplyChaos {
       if (machine.daemonRuns()) {
         world.trace(
             machine.name(), command + " " + file.stream().map(Group::toHaresourcesLine).toList());
-        machine.reload(file);
+        world.changes().apply(machine, file);
       } else {
         skipped.add(machine);
       }

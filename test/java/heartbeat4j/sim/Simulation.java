@@ -72,6 +72,7 @@ final class Simulation {
   private final IdleNodeFailure idleNodeFailure;
   private final Optional<Topology> topology;
   private final Optional<HostChaos> hostChaos;
+  private final Optional<OfflineApplyChaos> offlineApply;
   private final Optional<AdminChaos> adminChaos;
   private final FenceCommandChaos fenceCommands;
   private final StateDirectoryChaos stateDirectories;
@@ -128,6 +129,10 @@ final class Simulation {
     this.absentNodes = drawAbsentNodes();
     this.recovery = new RecoveryCheck(world, restartChaos);
     this.hostChaos = topology.map(_ -> new HostChaos(world, seed, serviceChaos));
+    this.offlineApply =
+        hostChaos
+            .filter(_ -> OfflineApplyChaos.appliesTo(seed))
+            .map(it -> new OfflineApplyChaos(world, seed, chaos, it, serviceChaos));
     this.adminChaos =
         Optional.of(new AdminChaos(world, seed, chaos)).filter(_ -> seed >= AdminChaos.SEEDS_FROM);
     if (topology.isPresent()) {
@@ -271,8 +276,8 @@ final class Simulation {
     healthChaos.begin();
     serviceChaos.begin();
     hostChaos.ifPresent(HostChaos::begin);
-    if (OfflineApplyChaos.appliesTo(seed)) {
-      new OfflineApplyChaos(world, seed, chaos, hostChaos.orElseThrow(), serviceChaos).begin();
+    if (offlineApply.isPresent()) {
+      offlineApply.get().begin();
       world.machines().stream()
           .filter(it -> (seed + it.index()) % 2 == 0)
           .forEach(it -> it.scripts().runShortOfResources());
@@ -412,6 +417,11 @@ final class Simulation {
 
   private void requireServiceUnderOneWayCut() {
     idleNodeFailure.awaitFailuresForgotten();
+    if (offlineApply.isPresent()) {
+      Haresources editor = hostChaos.orElseThrow().editor();
+      new OutdatedNodeTrial(world, seed, chaos, recovery, editor, serviceChaos, livenessBound())
+          .run(this::awaitFinalPlacement);
+    }
     new RestartWithAbsentNode(world, seed, chaos).check(this::awaitFinalPlacement);
     adminChaos.ifPresent(it -> it.verifyRandomSetting(this::awaitLiveness, livenessBound()));
     if (!world.clusterSetup().isMultiNode() || !world.clusterSetup().quorum()) {
@@ -473,6 +483,7 @@ final class Simulation {
     healthChaos.heal();
     serviceChaos.heal();
     hostChaos.ifPresent(HostChaos::heal);
+    offlineApply.ifPresent(OfflineApplyChaos::heal);
     world.fences().ifPresent(SimulatedFences::heal);
     // An operator can end the settings only while all nodes are present.
     absentNodes

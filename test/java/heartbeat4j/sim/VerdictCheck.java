@@ -193,6 +193,25 @@ final class VerdictCheck {
                             .noneMatch(other -> reception.hasTimedOutSince(one, other, since)));
   }
 
+  /** Call when all nodes have been in contact for a while: each names exactly the outdated ones. */
+  void requireWarningAboutOutdatedNodes() {
+    List<String> outdated =
+        world.machines().stream()
+            .filter(world.changes()::isOutdated)
+            .map(it -> it.name().text())
+            .toList();
+    for (Machine machine : world.machines()) {
+      List<String> reported = List.copyOf(Verdicts.subjectsOf(machine, "node_outdated"));
+      require(
+          reported.equals(outdated),
+          "%s reports %s as outdated at %s s, instead of %s",
+          machine.name(),
+          reported,
+          Time.text(world.now()),
+          outdated);
+    }
+  }
+
   boolean isOkOnAnyNode() {
     return world.machines().stream()
         .flatMap(it -> Verdicts.document(it).stream())
