@@ -8,6 +8,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonParseException;
 import heartbeat4j.config.ConfigFiles;
 import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.config.model.ParameterFiles;
 import heartbeat4j.linux.ByteText;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.policy.Policy;

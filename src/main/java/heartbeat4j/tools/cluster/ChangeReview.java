@@ -2,7 +2,7 @@ package heartbeat4j.tools.cluster;
 
 import heartbeat4j.config.ConfigFiles;
 import heartbeat4j.config.model.ConfigText;
-import heartbeat4j.daemon.config.ParameterFiles;
+import heartbeat4j.config.model.ParameterFiles;
 import heartbeat4j.linux.ByteText;
 import heartbeat4j.protocol.model.status.GroupStatus;
 import heartbeat4j.tools.agent.DaemonView;

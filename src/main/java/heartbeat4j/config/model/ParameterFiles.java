@@ -1,4 +1,4 @@
-package heartbeat4j.daemon.config;
+package heartbeat4j.config.model;
 
 import java.util.List;
 import java.util.regex.Pattern;
