@@ -66,8 +66,8 @@ class FenceCommandIT {
     assertEquals(1, refused.exit(), refused::text);
     assertTrue(refused.text().contains("primary has not been fenced"), refused::text);
     assertTrue(owner.serves("s"));
-    String status = owner.command("ha", "status").text();
-    assertTrue(status.contains("the new haresources would stop Svc::s"), status);
+    String status = owner.command("ha", "status", "--json").text();
+    assertTrue(status.contains("the reload was refused: primary has not been fenced"), status);
     owner.write("ha.d/haresources", "rw-r--r--", Cluster.RESOURCES);
   }
 

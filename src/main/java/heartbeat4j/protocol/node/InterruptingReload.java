@@ -35,10 +35,9 @@ public record InterruptingReload(
                     .or(() -> findLatePeer(requestedAt))
                     .map(
                         cause ->
-                            ("the new haresources would stop %s, and nothing could start in its"
-                                    + " place, because %s; resolve that and repeat the change, or"
-                                    + " revert haresources")
-                                .formatted(resource, cause)));
+                            ("%s, so nothing could start after the new haresources has stopped"
+                                    + " %s; resolve that and try again, or revert haresources")
+                                .formatted(cause, resource)));
   }
 
   /** Such a reload may be the remedy, and bars starts on the other nodes until all have it. */
