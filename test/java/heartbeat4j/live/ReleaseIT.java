@@ -35,6 +35,8 @@ class ReleaseIT {
   /** A busy machine may take long to start a daemon. */
   private static final String LONG_TIMEOUTS = "initdead 120\ndeadtime 10";
 
+  private static final String METRICS_ADDRESS = "127.0.0.1:9694";
+
   private static final String GROUPS =
       """
             primary 198.51.100.100/24/eth0 Svc::p
@@ -49,7 +51,8 @@ class ReleaseIT {
     FIRST("18442bc", "4.0.0-SNAPSHOT"),
     SECOND("8a47d4b", "4.0.0-SNAPSHOT"),
     THIRD("e0c9c8b8", "4.1.0"),
-    FOURTH("3221d79b", "4.2.0");
+    FOURTH("3221d79b", "4.2.0"),
+    FIFTH("4c4773bc", "4.3.0");
 
     private final String commit;
     private final String version;
@@ -57,6 +60,11 @@ class ReleaseIT {
     Release(String commit, String version) {
       this.commit = commit;
       this.version = version;
+    }
+
+    /** Only the latest release is asked for them, since it has those of the earlier ones. */
+    boolean hasMetricsChecked() {
+      return this == FIFTH;
     }
 
     Path home() {
@@ -69,7 +77,7 @@ class ReleaseIT {
   @ParameterizedTest
   @EnumSource
   void aPairIsUpgradedAndDowngradedAndFailsOverWhileMixed(Release release) {
-    try (Cluster cluster = startRelease(release.home())) {
+    try (Cluster cluster = startRelease(release)) {
       rollingUpgradeAndDowngradeMoveNothing(cluster, release);
 
       switchVersion(cluster.secondary, CURRENT_BUILD);
@@ -90,7 +98,7 @@ class ReleaseIT {
     LabHost primary = cluster.primary;
     byte[] uuid = primary.bytes("lib/hb_uuid");
     long generation = generation(primary);
-    Set<String> keys = statusKeys(primary);
+    Set<String> keys = publishedNames(primary, release);
     List<String> started = SvcLog.of(cluster.lab).completedCalls();
 
     for (Path program : List.of(CURRENT_BUILD, release.home())) {
@@ -98,7 +106,7 @@ class ReleaseIT {
         switchVersion(host, program);
         cluster.awaitRscStatus("local", "local");
       }
-      awaitStatusKeys(primary, keys);
+      awaitPublishedNames(primary, release, keys);
     }
 
     assertEquals(started, SvcLog.of(cluster.lab).completedCalls(), cluster.lab::diagnostics);
@@ -214,7 +222,7 @@ class ReleaseIT {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"THIRD", "FOURTH"})
+  @EnumSource(names = {"THIRD", "FOURTH", "FIFTH"})
   void threeFencedNodesAreUpgradedAndDowngradedAndFenceEachOtherWhileMixed(Release release) {
     Path old = release.home();
     String directives = LONG_TIMEOUTS + "\n" + PowerSwitch.LINE;
@@ -272,17 +280,23 @@ class ReleaseIT {
     cluster.awaitRecords(1);
   }
 
-  @Test
-  void commandsReachANodeOfTheOtherVersionAndAChangeOfTheReleaseIsUndone() throws IOException {
+  @ParameterizedTest
+  @EnumSource(names = {"FOURTH", "FIFTH"})
+  void commandsReachANodeOfTheOtherVersionAndAChangeOfTheReleaseIsUndone(Release release)
+      throws IOException {
     LabSsh.need();
-    Path old = Release.FOURTH.home();
-    try (Cluster cluster = startRelease(old)) {
+    Path old = release.home();
+    try (Cluster cluster = startRelease(release)) {
       LabHost upgraded = cluster.primary;
       LabHost released = cluster.secondary;
       LabSsh.install(cluster.lab);
       LabSsh.setCommand(released, old + "/bin/ha");
-      switchVersion(upgraded, CURRENT_BUILD);
-      cluster.awaitRscStatus("local", "local");
+      if (release.compareTo(Release.FIFTH) >= 0) {
+        theReleasesRecordOfAChangeSurvivesTheUpgrade(cluster);
+      } else {
+        switchVersion(upgraded, CURRENT_BUILD);
+        cluster.awaitRscStatus("local", "local");
+      }
 
       applyLine(upgraded, "script_timeout 10m");
       command(upgraded, "ha", "key", "rotate", "--yes");
@@ -301,14 +315,60 @@ class ReleaseIT {
     }
   }
 
+  /** Upgrades the primary. Both records of the change are written by the release. */
+  private void theReleasesRecordOfAChangeSurvivesTheUpgrade(Cluster cluster) {
+    LabHost host = cluster.primary;
+    String before = host.read("ha.d/ha.cf");
+    applyLine(host, "script_timeout 9m");
+
+    switchVersion(host, CURRENT_BUILD);
+    cluster.awaitRscStatus("local", "local");
+    for (LabHost each : cluster.lab.hosts()) {
+      cluster.lab.await(
+          "ha status is OK on " + each.name(), () -> run(each, "ha", "status").exit() == 0);
+    }
+    command(host, "ha", "apply", "--undo", "--yes");
+
+    cluster.lab.hosts().forEach(each -> assertEquals(before, each.read("ha.d/ha.cf")));
+  }
+
   private void applyLine(LabHost host, String directive) {
     host.write("ha.d/ha.cf", "rw-r--r--", host.read("ha.d/ha.cf") + directive + "\n");
     command(host, "ha", "apply", "--yes");
   }
 
   @Test
-  void restartStateAndMemberListsSurviveTheUpgrade() {
-    Path old = Release.FOURTH.home();
+  void theStoredProtectionOfAPeerSurvivesUpgradeAndDowngrade() {
+    Path old = Release.FIFTH.home();
+    try (DiskCluster cluster = new DiskCluster(2, LONG_TIMEOUTS, "bob Writer::disk\n")) {
+      LabHost host = cluster.lab.host("alice");
+      LabHost peer = cluster.lab.host("bob");
+      peer.write("ha.d/ha.cf", "rw-r--r--", peer.read("ha.d/ha.cf") + PowerSwitch.LINE + "\n");
+      cluster.lab.hosts().forEach(each -> install(each, old));
+      cluster.lab.hosts().forEach(LabHost::startDaemon);
+      cluster.await(
+          "the peer's fence device is stored",
+          () ->
+              host.has("lib/peer_profiles")
+                  && host.read("lib/peer_profiles").contains("bob fence_device"));
+      cluster.lab.hosts().forEach(LabHost::powerCut);
+      host.write("ha.d/ha.cf", "rw-r--r--", host.read("ha.d/ha.cf") + "deadtime 2\ninitdead 4\n");
+
+      for (Path program : List.of(CURRENT_BUILD, old)) {
+        host.powerOn();
+        install(host, program);
+        host.startDaemon();
+        cluster.await("the takeover waits", () -> status(host).contains("protection_missing"));
+        assertFalse(host.log("ha-log").contains("Acquiring resource"), cluster.lab::diagnostics);
+        host.powerCut();
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"FOURTH", "FIFTH"})
+  void restartStateAndMemberListsSurviveTheUpgrade(Release release) {
+    Path old = release.home();
     // A daemon that inherits nothing waits for its dead peer for longer than this test does.
     String directives = "initdead 3600\ndeadtime 10\n" + PowerSwitch.LINE;
     try (DiskCluster cluster = new DiskCluster(2, directives, "alice Writer::disk\n")) {
@@ -347,10 +407,10 @@ class ReleaseIT {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"THIRD", "FOURTH"})
+  @EnumSource(names = {"THIRD", "FOURTH", "FIFTH"})
   void settingsAndHistorySurviveUpgradeAndDowngrade(Release release) {
     Path old = release.home();
-    try (Cluster cluster = startRelease(old)) {
+    try (Cluster cluster = startRelease(release)) {
       LabHost host = cluster.primary;
       command(host, "ha", "disable", "Svc::q", "--wait");
       command(host, "ha", "standby", "secondary", "--wait");
@@ -476,11 +536,13 @@ class ReleaseIT {
     cluster.awaitAll(cluster.primary);
   }
 
-  private Cluster startRelease(Path release) {
-    Cluster cluster = Cluster.build(Pair.JJ, "on", 1, LONG_TIMEOUTS);
+  private Cluster startRelease(Release release) {
+    Path home = release.home();
+    String metrics = release.hasMetricsChecked() ? "\nmetrics " + METRICS_ADDRESS : "";
+    Cluster cluster = Cluster.build(Pair.JJ, "on", 1, LONG_TIMEOUTS + metrics);
     for (LabHost host : cluster.lab.hosts()) {
       host.write("ha.d/haresources", "rw-r--r--", GROUPS);
-      install(host, release);
+      install(host, home);
     }
     return cluster.startAndAwaitGroups();
   }
@@ -511,15 +573,34 @@ class ReleaseIT {
   }
 
   /** Some keys are absent at times, such as a health check's next run while the check runs. */
-  private void awaitStatusKeys(LabHost host, Set<String> keys) {
+  private void awaitPublishedNames(LabHost host, Release release, Set<String> keys) {
     Set<String> missing = new TreeSet<>(keys);
     Await.until(
-        "ha status --json has printed each key of the release",
+        "each JSON key and metric of the release has been printed",
         () -> "missing: " + missing,
         () -> {
-          missing.removeAll(statusKeys(host));
+          missing.removeAll(publishedNames(host, release));
           return missing.isEmpty();
         });
+  }
+
+  private Set<String> publishedNames(LabHost host, Release release) {
+    Set<String> names = statusKeys(host);
+    if (release.hasMetricsChecked()) {
+      names.addAll(metricNames(host));
+    }
+    return names;
+  }
+
+  /** The type of each metric, and its name with the names of its labels. */
+  private static List<String> metricNames(LabHost host) {
+    return host.run("curl", "-sf", "http://" + METRICS_ADDRESS + "/metrics")
+        .mustSucceed()
+        .text()
+        .lines()
+        .filter(line -> !line.startsWith("# HELP"))
+        .map(line -> line.startsWith("#") ? line : line.replaceAll("=\"[^\"]*\"| \\S+$", ""))
+        .toList();
   }
 
   private Set<String> statusKeys(LabHost host) {
