@@ -77,6 +77,7 @@ final class Simulation {
   private final FenceCommandChaos fenceCommands;
   private final StateDirectoryChaos stateDirectories;
   private final WatchdogChaos watchdogs;
+  private final Optional<DelayChaos> delays;
   private final Timing timing;
   private final Consumer<String> transcript;
   private final Optional<AbsentNodes> absentNodes;
@@ -117,6 +118,8 @@ final class Simulation {
     this.fenceCommands = new FenceCommandChaos(world, seed);
     this.stateDirectories = new StateDirectoryChaos(world, seed, chaos::start);
     this.watchdogs = new WatchdogChaos(world, seed);
+    this.delays =
+        Optional.of(new DelayChaos(world, seed, chaos)).filter(_ -> DelayChaos.appliesTo(seed));
     installFencing();
     this.tiebreakChaos = new TiebreakChaos(world, seed);
     this.healthChaos = new HealthChaos(world, seed);
@@ -287,6 +290,7 @@ final class Simulation {
       stateDirectories.begin();
       watchdogs.begin();
     }
+    delays.ifPresent(DelayChaos::begin);
     adminChaos.ifPresent(it -> it.begin(hostChaos.orElseThrow()));
     if (world.clusterSetup().isMultiNode() || world.tiebreaker().isConfigured()) {
       audit();
@@ -335,6 +339,10 @@ final class Simulation {
 
   private void run() {
     runUntilRecovered();
+    if (delays.isPresent()) {
+      delays.get().disturbHealthyCluster();
+      awaitLiveness();
+    }
     if (topology.isPresent()) {
       requireServiceUnderOneWayCut();
       return;
@@ -479,6 +487,7 @@ final class Simulation {
     fenceCommands.heal();
     stateDirectories.heal();
     watchdogs.heal();
+    delays.ifPresent(DelayChaos::heal);
     tiebreakChaos.heal();
     healthChaos.heal();
     serviceChaos.heal();
