@@ -92,14 +92,19 @@ final class FenceSafety {
       return;
     }
     long apart = world.now() - other;
+    // A node counts from the arrival of the last heartbeat, however long that was under way.
+    long waitedHere = world.verifier().reception().apparentSilence(by, victim);
+    long waitedThere = world.verifier().reception().apparentSilence(victim, by);
+    long silenceOffset = Math.max(Math.abs(here - there), Math.abs(waitedHere - waitedThere));
     boolean unnoticed =
         (by.admin().hasClusterMaintenanceExpired() || victim.admin().hasClusterMaintenanceExpired())
-            && !hasAcceptedLateCommand(by, here)
-            && !hasAcceptedLateCommand(victim, there);
-    long waitOffset = unnoticed ? Math.abs(waitStart(by, here) - waitStart(victim, there)) : 0;
+            && !hasAcceptedLateCommand(by, waitedHere)
+            && !hasAcceptedLateCommand(victim, waitedThere);
+    long waitOffset =
+        unnoticed ? Math.abs(waitStart(by, waitedHere) - waitStart(victim, waitedThere)) : 0;
     long least =
         (long) (delay * DRIFT_FACTOR)
-            - Math.max(Math.abs(here - there), waitOffset)
+            - Math.max(silenceOffset, waitOffset)
             - world.timing().keepalive().toNanos();
     require(
         apart >= least,
