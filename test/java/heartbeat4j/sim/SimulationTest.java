@@ -42,6 +42,7 @@ class SimulationTest {
   private static final int FIXED_MANY_GROUPS = 12;
   private static final int FIXED_RELEASE_SWITCHES = 60;
   private static final int FIXED_OFFLINE_APPLY = 40;
+  private static final int FIXED_DELAYS = 6;
   private static final int FIXED_RELOAD_TRIALS = 90;
   private static final int FIXED_ALL_KINDS = 300;
 
@@ -112,6 +113,18 @@ class SimulationTest {
 
     assertEquals(
         List.of(), Campaign.failures(LongStream.range(first, first + FIXED_OFFLINE_APPLY)));
+  }
+
+  @Test
+  @DisabledIfSystemProperty(named = "sim.seed", matches = ".+")
+  void fixedSeedsOfFencedPairsWithLongDelaysPass() {
+    LongStream pairs =
+        LongStream.iterate(3_000_000_000L, number -> number + 1)
+            .map(number -> Topology.seed(Row.FENCING, number))
+            .filter(seed -> DelayChaos.appliesTo(seed) && !ClusterSetup.isMultiNodeSeed(seed))
+            .limit(FIXED_DELAYS);
+
+    assertEquals(List.of(), Campaign.failures(pairs));
   }
 
   @Test
