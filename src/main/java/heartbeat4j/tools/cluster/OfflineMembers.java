@@ -133,10 +133,14 @@ record OfflineMembers(
     throw new NodeException(String.join("\n", report));
   }
 
-  /** Whether there are running daemons, and each of them knows that it has missed a change. */
+  /** Whether each running daemon has missed a change, and no stopped node has newer files. */
   static boolean areAllOutdated(List<ClusterNode> nodes) {
     List<DaemonView> daemons = nodes.stream().flatMap(it -> it.daemon.stream()).toList();
-    return !daemons.isEmpty() && daemons.stream().allMatch(DaemonView::outdated);
+    return !daemons.isEmpty()
+        && daemons.stream().allMatch(DaemonView::outdated)
+        && nodes.stream()
+            .filter(it -> it.daemon.isEmpty())
+            .noneMatch(stopped -> nodes.stream().anyMatch(it -> it.hasMissedChangeOf(stopped)));
   }
 
   private Stream<String> objectionsToSkipping(String name, boolean force) {
