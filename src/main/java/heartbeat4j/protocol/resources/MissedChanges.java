@@ -283,7 +283,7 @@ public final class MissedChanges {
     SortedSet<GroupName> barred = new TreeSet<>(redefined);
     barred.removeAll(running);
     if (!now.hasReached(rolloutEnd)) {
-      owned.get().forEach(barred::remove);
+      barred.removeAll(new TreeSet<>(owned.get()));
     }
     return barred;
   }
