@@ -4,11 +4,12 @@ import static heartbeat4j.sim.Verifier.require;
 
 import heartbeat4j.protocol.model.AdminSetting;
 import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.model.status.Status;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -17,8 +18,8 @@ import java.util.stream.Stream;
  * group stopped. That holds with or without a monitor, at any time, and for a disabled group too.
  */
 final class StrayStorageCheck {
-  private static final Pattern STORAGE =
-      Pattern.compile("(OCF::(.+::)?)?(Filesystem|drbddisk|LVM|LVM-activate|Raid1)::.+|.+\\.mount");
+  private static final Set<String> STORAGE_AGENTS =
+      Set.of("Filesystem", "drbddisk", "LVM", "LVM-activate", "Raid1");
 
   private static final long CHECK_INTERVAL = 30 * Time.SECOND;
   private static final long WAIT_AFTER_TIMEOUT = 600 * Time.SECOND;
@@ -56,11 +57,18 @@ final class StrayStorageCheck {
     return slotsOf(machine)
         .filter(it -> machine.scripts().runs(it))
         .filter(it -> world.verifier().admin().wasStartedByHand(machine, it))
-        .filter(it -> STORAGE.matcher(it.resource().text()).matches())
+        .filter(it -> isStorage(it.resource()))
         .filter(it -> searches(machine) && mayOwn(machine, it.line()))
         .filter(it -> !world.hasUnreliableStatus(it.group()) && isCalledStopped(machine, it))
         .filter(it -> !Verdicts.subjectsOf(machine, "stray_resource").contains(it.group().text()))
         .toList();
+  }
+
+  private static boolean isStorage(Resource resource) {
+    return PhysicalDisk.mountedBy(resource).isPresent()
+        || STORAGE_AGENTS.contains(resource.script())
+        || (resource.script().equals("OCF")
+            && resource.arguments().stream().anyMatch(STORAGE_AGENTS::contains));
   }
 
   private static Stream<ResourceSlot> slotsOf(Machine machine) {
