@@ -39,7 +39,7 @@ public enum ProductText {
   STATEMENT_OVERLOOKED(": not imported", "ImportCoverage.java"),
   STATE_FILE_DAMAGED("damaged", "LineFile.java"),
   UNKNOWN_DIRECTIVE("unknown directive", "HaCfParser.java", 2),
-  WATCHDOG("watchdog", "WatchdogManager.java", 8);
+  WATCHDOG("watchdog", "WatchdogManager.java", 12);
 
   private final String template;
   private final String fileName;

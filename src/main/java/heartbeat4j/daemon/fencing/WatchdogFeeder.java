@@ -72,7 +72,7 @@ final class WatchdogFeeder {
     // A late call may have used up the one extra timeout that peers allow for. Closing now
     // keeps a later kill of the daemon from adding another. After a failed write, the driver
     // may have been reloaded.
-    if (isLate(feed) || result instanceof Failed(Cause cause, _) && cause == Cause.WRITE) {
+    if (isLate(feed) || (result instanceof Failed(Cause cause, _) && cause == Cause.WRITE)) {
       close();
     }
     return result;
