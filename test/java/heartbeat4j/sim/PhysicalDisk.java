@@ -10,13 +10,15 @@ record PhysicalDisk(String name) {
   /** The disk of the generated files. */
   static final PhysicalDisk SHARED = new PhysicalDisk("/dev/sdb");
 
+  private static final String MOUNT_UNIT = "data.mount";
+
   /** The ways to mount {@link #SHARED} on /data. */
   static final List<Resource> SHARED_MOUNTS =
       Stream.of(
               "Filesystem::/dev/sdb::/data",
               "Filesystem::UUID=5db0::/data",
               "Filesystem::/dev/disk/by-label/data::/data",
-              "data.mount")
+              MOUNT_UNIT)
           .map(Resource::parse)
           .toList();
 
@@ -33,6 +35,6 @@ record PhysicalDisk(String name) {
   private static Optional<String> deviceName(Resource resource) {
     return resource.script().equals("Filesystem")
         ? resource.arguments().stream().findFirst()
-        : Optional.of(resource.script()).filter(it -> it.endsWith(".mount"));
+        : Optional.of(resource.script()).filter(MOUNT_UNIT::equals);
   }
 }
