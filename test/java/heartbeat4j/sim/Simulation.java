@@ -132,10 +132,7 @@ final class Simulation {
     this.absentNodes = drawAbsentNodes();
     this.recovery = new RecoveryCheck(world, restartChaos);
     this.hostChaos = topology.map(_ -> new HostChaos(world, seed, serviceChaos));
-    this.offlineApply =
-        hostChaos
-            .filter(_ -> OfflineApplyChaos.appliesTo(seed))
-            .map(it -> new OfflineApplyChaos(world, seed, chaos, it, serviceChaos));
+    this.offlineApply = createOfflineApply();
     this.adminChaos =
         Optional.of(new AdminChaos(world, seed, chaos)).filter(_ -> seed >= AdminChaos.SEEDS_FROM);
     if (topology.isPresent()) {
@@ -144,6 +141,12 @@ final class Simulation {
     if (defaults) {
       useDefaults();
     }
+  }
+
+  private Optional<OfflineApplyChaos> createOfflineApply() {
+    return hostChaos
+        .filter(_ -> OfflineApplyChaos.appliesTo(seed))
+        .map(it -> new OfflineApplyChaos(world, seed, chaos, it, serviceChaos));
   }
 
   /** Uses its own random generator, so that the other faults of a seed are unaffected. */

@@ -322,7 +322,7 @@ final class Regrouping {
       boolean stops = i >= kept || destination.isEmpty() || released;
       if (stops) {
         for (GroupName target :
-            groupsOfDependencies.isEmpty() ? Set.of(present) : groupsOfDependencies) {
+            groupsOfDependencies.isEmpty() ? List.of(present) : groupsOfDependencies) {
           moves.add(new Move(resource, target, /* stops= */ true));
         }
       } else {

@@ -3,7 +3,6 @@ package heartbeat4j.protocol.model.message;
 import static heartbeat4j.protocol.model.Invariants.check;
 
 import java.util.Collections;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -88,7 +87,10 @@ public record ConfigDigest(SortedMap<String, String> sums, Optional<Held> held) 
     public Dependencies {
       roles =
           Collections.unmodifiableSortedMap(
-              new TreeMap<>(roles.size() > Held.SUMS_MAX ? Map.of(Held.MANY, Held.MANY) : roles));
+              new TreeMap<>(
+                  roles.size() > Held.SUMS_MAX
+                      ? Collections.singletonMap(Held.MANY, Held.MANY)
+                      : roles));
       known =
           Collections.unmodifiableSortedSet(
               new TreeSet<>(known.stream().limit(Held.SUMS_MAX).toList()));
