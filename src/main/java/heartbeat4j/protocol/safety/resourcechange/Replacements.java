@@ -1,5 +1,6 @@
 package heartbeat4j.protocol.safety.resourcechange;
 
+import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.message.ConfigDigest.Dependencies;
 import heartbeat4j.protocol.model.message.ConfigDigest.Held;
 import heartbeat4j.protocol.model.resource.Group;
@@ -27,7 +28,10 @@ final class Replacements {
 
   private final Map<String, Checksums> checksumCache = new TreeMap<>();
 
-  /** The identities and roles of the services and disks in this node's haresources. */
+  /**
+   * The identities and roles of the services and disks in this node's haresources, and the {@link
+   * #perNodeRole} of each one that lines of different nodes name.
+   */
   private SortedSet<String> configured = new TreeSet<>();
 
   /**
@@ -45,9 +49,14 @@ final class Replacements {
     SortedSet<String> former = configured;
     former.forEach(checksum -> lastConfiguredWith.put(checksum, former));
     configured = new TreeSet<>();
+    Map<String, NodeName> firstNodes = new TreeMap<>();
     for (Group line : lines) {
+      NodeName node = line.preferredNode();
       for (Checksums each : checksumsOf(line.resources()).toList()) {
         configured.addAll(List.of(each.identity(), each.role()));
+        if (!firstNodes.computeIfAbsent(each.identity(), _ -> node).equals(node)) {
+          configured.add(perNodeRole(each));
+        }
       }
     }
     lastConfiguredWith.keySet().removeAll(configured);
@@ -92,6 +101,18 @@ final class Replacements {
         .filter(it -> it.getKey().equals(Held.MANY) || selected.test(it.getKey()))
         .map(it -> new Checksums(it.getKey(), it.getValue()))
         .anyMatch(other -> mayReplace(resource, other, peer.known()));
+  }
+
+  /** Whether this node's file and the peer's both let the service run once on each node. */
+  boolean runsPerNodeInBothFiles(Resource resource, Dependencies peer) {
+    return ResourceIdentity.isService(resource)
+        && checksumsOf(List.of(resource))
+            .map(Replacements::perNodeRole)
+            .anyMatch(it -> configured.contains(it) && peer.known().contains(it));
+  }
+
+  private static String perNodeRole(Checksums resource) {
+    return ConfigChecksums.checksum("per node " + resource.identity());
   }
 
   private boolean mayReplace(Resource resource, Checksums other, Set<String> otherFile) {

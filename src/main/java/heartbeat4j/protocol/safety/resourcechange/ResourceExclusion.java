@@ -132,6 +132,9 @@ public final class ResourceExclusion {
       for (String checksum : consistency.checksumsOf(resource)) {
         obstacle = obstacle.or(() -> findObstacle(peer, checksum));
       }
+      if (obstacle.equals(Optional.of(Obstacle.CLAIMED)) && runsPerNode(peer, resource)) {
+        obstacle = Optional.empty();
+      }
       if (obstacle.isEmpty() && !repair) {
         obstacle = Obstacle.MAY_REPLACE.when(mayReplaceResourceOf(peer, resource));
       }
@@ -175,6 +178,14 @@ public final class ResourceExclusion {
         peer.name().compareTo(consistency.policy().self()) < 0
             && last.acknowledged() < runningSince.getOrDefault(checksum, Long.MAX_VALUE);
     return other -> last.mayRun(other) || (wishesCount && last.mayWant(other));
+  }
+
+  private boolean runsPerNode(Peer peer, Resource resource) {
+    return consistency
+        .filesOf(peer)
+        .held()
+        .filter(held -> replacements.runsPerNodeInBothFiles(resource, held.dependencies()))
+        .isPresent();
   }
 
   private boolean mayReplaceResourceOf(Peer peer, Resource resource) {
