@@ -274,7 +274,7 @@ public final class MissedChanges {
   /** A node whose reload is about to follow keeps its stopped groups too, so that none moves. */
   private SortedSet<GroupName> barredHere(Moment now, Supplier<Collection<GroupName>> owned) {
     for (GroupName group : redefined) {
-      if (resources.isRunning(group) || resources.hasStartedAllSinceAcquired(group)) {
+      if (resources.runsWholeLine(group) || resources.hasStartedAllSinceAcquired(group)) {
         running.add(group);
       } else if (!resources.mayHoldResourcesOf(group)) {
         running.remove(group);

@@ -691,6 +691,15 @@ public final class ResourceTable implements LocalResources {
     return isInState(name, GroupState.RUNNING);
   }
 
+  /**
+   * Whether the group runs and was started here, by this daemon or the previous one. A probe alone
+   * finds only the first resource, which may run for another line.
+   */
+  boolean runsWholeLine(GroupName name) {
+    return isRunning(name)
+        && findRunner(name).filter(it -> !it.isPartlyStarted() || it.isLeftRunning()).isPresent();
+  }
+
   /** Whether all groups of these resource sets are running. */
   public boolean areAllRunning(Holdings scope) {
     return groupNames(scope).stream().allMatch(this::isRunning);
