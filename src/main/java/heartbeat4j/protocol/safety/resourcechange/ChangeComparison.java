@@ -68,14 +68,16 @@ public record ChangeComparison(LoadedChange loaded) {
         && !other.files().get(name).equals(loaded.files().get(name));
   }
 
-  /** A service that gains storage to its left has other data, so that storage is a part of it. */
+  /**
+   * A service that gains storage to its left has other data, so that storage is a part of it. So is
+   * its group: under a former name, it would compete with the present group, which has other votes.
+   */
   private static List<String> definitionsOf(Group line) {
     List<String> definitions = new ArrayList<>();
     StringBuilder storage = new StringBuilder();
     for (Resource resource : line.resources()) {
-      definitions.add(
-          checksum(
-              resource.key() + (ResourceIdentity.isDependency(resource) ? " " + storage : "")));
+      String below = ResourceIdentity.isDependency(resource) ? storage.toString() : "";
+      definitions.add(checksum(line.resources().getFirst().key() + " " + below + resource.key()));
       if (ResourceIdentity.of(resource).kind() == ResourceIdentity.Kind.STORAGE) {
         storage.append(resource.key()).append(' ');
       }
