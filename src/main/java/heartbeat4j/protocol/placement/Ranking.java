@@ -4,12 +4,14 @@ import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.message.OwnershipReport.Handover;
 import heartbeat4j.protocol.model.message.OwnershipReport.Stance;
+import heartbeat4j.protocol.resources.OutdatedNodes;
 import heartbeat4j.protocol.safety.voting.Bundle;
 import heartbeat4j.protocol.safety.voting.ClaimState;
 import heartbeat4j.protocol.safety.voting.Electorate;
 import heartbeat4j.protocol.safety.voting.Eligibility;
 import heartbeat4j.protocol.safety.voting.PeerOwnershipState;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -47,11 +49,19 @@ public record Ranking(Electorate electorate, Eligibility eligibility) {
     return buildPlacement(now, claim).chooseOwner(takeoverOrder(claim), reasonToStay);
   }
 
-  /** The takeover order. Groups are spread only while all nodes would compute the same spread. */
+  /**
+   * The takeover order. Groups are spread only while all nodes would compute the same spread, and
+   * outdated nodes come last.
+   */
   private List<NodeName> takeoverOrder(ClaimState claim) {
-    return electorate.isConfigIdenticalOnAllPeers()
-        ? claim.bundle().loadSpreadOwnerOrder()
-        : claim.bundle().order();
+    List<NodeName> order =
+        electorate.isConfigIdenticalOnAllPeers()
+            ? claim.bundle().loadSpreadOwnerOrder()
+            : claim.bundle().order();
+    OutdatedNodes outdated = electorate.outdatedNodes();
+    return outdated.nodes().isEmpty()
+        ? order
+        : order.stream().sorted(Comparator.comparing(outdated::contains)).toList();
   }
 
   int ownRank(ClaimState claim) {

@@ -2,6 +2,7 @@ package heartbeat4j.protocol.placement;
 
 import heartbeat4j.protocol.model.Durations;
 import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.safety.voting.ClaimState;
 import heartbeat4j.protocol.safety.voting.Electorate;
 
@@ -63,9 +64,7 @@ public final class RequestSchedule {
   /** When it is this node's turn: each better node gets one vote timeout first. */
   Moment earliestRequestAt(Moment now) {
     Moment secondTurnAt = unownedSince.plus(electorate.voteTimeout());
-    if (!everHeld
-        && !now.hasReached(secondTurnAt)
-        && ranking.isEligibleOrJoiningPeer(now, claim.bundle().preferredNode(), claim)) {
+    if (!everHeld && !now.hasReached(secondTurnAt) && mayPreferredPeerTakeIt(now)) {
       // Returning early spares each node from ranking all groups at a cold start.
       return secondTurnAt;
     }
@@ -78,5 +77,12 @@ public final class RequestSchedule {
       return Moment.NEVER;
     }
     return unownedSince.plus(Durations.multiply(electorate.voteTimeout(), nodesAhead));
+  }
+
+  /** While a change is rolled out, a peer is outdated for a moment, and lacks the new groups. */
+  private boolean mayPreferredPeerTakeIt(Moment now) {
+    NodeName preferred = claim.bundle().preferredNode();
+    return ranking.isEligibleOrJoiningPeer(now, preferred, claim)
+        || (!preferred.equals(electorate.self()) && electorate.outdatedNodes().contains(preferred));
   }
 }
