@@ -145,6 +145,7 @@ final class DelayChaos {
 
   private void standBy(Machine machine) {
     world.trace(machine.name(), "OPERATOR moves all groups away");
+    world.recordManualMove();
     machine.submitCommand(new Event.OperatorCommand.Standby(Holdings.ALL));
   }
 

@@ -139,7 +139,7 @@ final class Liveness {
   private Optional<Machine> expectedOwner(Group group, List<Machine> present) {
     boolean spread = world.clusterSetup().isMultiNode() && world.movesGroupsAlone();
     boolean counted = !world.clusterSetup().isMultiNode() && !world.pings().areAllReachable();
-    return world.failback() == Failback.OFF || world.faults().operatorMean() > 0 || counted
+    return world.failback() == Failback.OFF || world.mayHaveManualMoves() || counted
         ? Optional.empty()
         : world.eligibleOwners(group).stream()
             .filter(present::contains)

@@ -79,6 +79,7 @@ final class World {
   private Optional<SimulatedFences> fences = Optional.empty();
   private AddressLease lease = new AddressLease.Auto();
   private boolean probesAddresses = true;
+  private boolean movedManually;
   private FlapLimit flaps = FlapLimit.OFF;
   private ScriptLimits limits =
       new ScriptLimits(
@@ -464,6 +465,16 @@ final class World {
 
   Verifier verifier() {
     return verifier;
+  }
+
+  /** Records a manual move in a run whose {@link Faults} include no operator. */
+  void recordManualMove() {
+    movedManually = true;
+  }
+
+  /** Whether a manual move may keep a group away from its preferred node. */
+  boolean mayHaveManualMoves() {
+    return movedManually || faults.operatorMean() > 0;
   }
 
   Faults faults() {
