@@ -33,7 +33,9 @@ class ReplacementsTest {
     "db,                        web db,                 false",
     "db web,                    web,                    false",
     "db::small mail::a,         mail::b db::large,      false",
-    "db::small mail::a,         mail::b,                true",
+    "db::small mail::a,         mail::b,                false",
+    "db::small mail::a,         news mail::a,           true",
+    "Filesystem::/dev/sdb::/a Filesystem::/dev/sdc::/b, Filesystem::UUID=b::/b, true",
     "LVM::a LVM::b,             LVM::d LVM::c,          true",
   })
   void resourcesMayBeTheSameUnlessAFileOrTheirRolesTellThemApart(

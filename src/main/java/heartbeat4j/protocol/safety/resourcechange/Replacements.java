@@ -19,8 +19,8 @@ import java.util.stream.Stream;
 /**
  * Rule H9: decides whether two services or disks may be one thing under two names, such as {@code
  * /dev/sdb1} and its UUID. They are known to be distinct only if one version of haresources names
- * both, or if they have different roles and both versions have both roles. The role of a service is
- * its script, and that of a {@code Filesystem} is its mount point.
+ * both, or if their roles show that each replaces another resource. The role of a service is its
+ * script, and that of a {@code Filesystem} is its mount point.
  */
 final class Replacements {
   /** The checksums of a service or disk. */
@@ -121,14 +121,20 @@ final class Replacements {
             .anyMatch(
                 own ->
                     !otherFile.contains(own.identity())
-                        && !haveDistinctRoles(own, other, otherFile));
+                        && !haveDistinctRoles(
+                            own, other, otherFile, ResourceIdentity.isService(resource)));
   }
 
-  /** Each of the two has a counterpart in the other file, and that is not the other one. */
-  private boolean haveDistinctRoles(Checksums own, Checksums other, Set<String> otherFile) {
+  /**
+   * The local resource has a counterpart in the other file, and that is not the other resource. For
+   * storage, the other one needs a counterpart too, because a disk may have moved to that mount
+   * point.
+   */
+  private boolean haveDistinctRoles(
+      Checksums own, Checksums other, Set<String> otherFile, boolean service) {
     return !own.role().equals(other.role())
         && otherFile.contains(own.role())
-        && configured.contains(other.role());
+        && (service || configured.contains(other.role()));
   }
 
   private Stream<Checksums> checksumsOf(List<Resource> resources) {
