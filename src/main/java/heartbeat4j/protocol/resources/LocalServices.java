@@ -110,15 +110,17 @@ public final class LocalServices {
   /** Launches at most one check for a stray resource; see {@link StrayChecks}. */
   public void launchDueStrayCheck(Moment now, Set<GroupName> unmanaged) {
     strayChecks.launchDue(
-        now, group -> !unmanaged.contains(group) && isEligibleForStrayCheck(group), jobIds);
+        now,
+        (group, resource) -> !unmanaged.contains(group) && isEligibleForStrayCheck(group, resource),
+        jobIds);
   }
 
   /** After a reload, a resource of the line may still be running in its former group. */
-  private boolean isEligibleForStrayCheck(GroupName group) {
+  private boolean isEligibleForStrayCheck(GroupName group, Resource resource) {
     GroupRunner runner = runners.get(group);
     return runner.state() == GroupState.STOPPED
         && !runner.isWanted()
         && !runner.isScriptRunning()
-        && !regrouping.isInProgress();
+        && !regrouping.mayRunUnderFormerLine(resource);
   }
 }

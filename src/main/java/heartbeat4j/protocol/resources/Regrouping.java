@@ -148,6 +148,24 @@ final class Regrouping {
     return reassignmentPending || probePending || !moving.isEmpty() || !leavingResources.isEmpty();
   }
 
+  /**
+   * Whether a former line may still make the resource's status report it running. A service can
+   * look like any other, but storage only like that with the same device or mount point.
+   */
+  boolean mayRunUnderFormerLine(Resource resource) {
+    if (!isInProgress()) {
+      return false;
+    }
+    List<ResourceIdentity> identities = ResourceIdentity.withMountPoint(resource);
+    return probePending
+        || !ResourceIdentity.isExclusiveStorage(resource)
+        || runners.values().stream()
+            .filter(GroupRunner::mayHoldResources)
+            .flatMap(it -> it.group().resources().stream())
+            .flatMap(it -> ResourceIdentity.withMountPoint(it).stream())
+            .anyMatch(identities::contains);
+  }
+
   /** Whether a partly disabled line still has one of its disabled resources here. */
   boolean holdsDisabledResource() {
     for (GroupName name : firstDisabled.keySet()) {

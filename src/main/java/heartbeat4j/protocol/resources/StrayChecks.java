@@ -24,8 +24,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -164,12 +164,13 @@ final class StrayChecks {
   /**
    * Launches the check that is most overdue.
    *
-   * @param eligible whether no resource of that group should be running here
+   * @param eligible whether that resource should not be running here for that group
    */
-  void launchDue(Moment now, Predicate<GroupName> eligible, Supplier<JobId> jobIds) {
+  void launchDue(Moment now, BiPredicate<GroupName, Resource> eligible, Supplier<JobId> jobIds) {
     Optional<Target> next = Optional.empty();
     for (Target target : targets.values()) {
-      if (!target.needsMoreChecks() || !target.users.stream().allMatch(eligible)) {
+      if (!target.needsMoreChecks()
+          || !target.users.stream().allMatch(it -> eligible.test(it, target.resource))) {
         target.due = Moment.NEVER;
         strays.remove(target.resource);
       } else if (target.due.equals(Moment.NEVER)) {
