@@ -126,6 +126,28 @@ class DeviceReleaseIT {
     }
   }
 
+  /** The standby's mounts are read-only and skip the journal, so that they damage nothing. */
+  @Test
+  void aMountOnTheStandbyBlocksNothingAndIsNeverAdopted() throws IOException {
+    try (DiskImage disk = new DiskImage();
+        Cluster cluster = Cluster.build(Pair.JJ, "off", 1)) {
+      for (LabHost host : cluster.lab.hosts()) {
+        disk.attach(host, DISK);
+        String line = "primary Filesystem::%s::%s::ext4 Svc::s\n".formatted(DISK, DATA);
+        host.write("ha.d/haresources", "rw-r--r--", line);
+      }
+      LabHost standby = cluster.secondary;
+      shell(standby, "mount -o ro,noload %s /mnt".formatted(DISK));
+
+      start(cluster);
+      shell(standby, "mkdir -p %1$s && mount --bind /mnt %1$s && umount /mnt".formatted(DATA));
+      cluster.primary.command("hb_standby").mustSucceed();
+
+      awaitRunning(cluster, standby);
+      assertEquals(1, disk.countOpenFileSystems());
+    }
+  }
+
   private static void prepare(Cluster cluster, DiskImage disk, String storage) {
     for (LabHost host : cluster.lab.hosts()) {
       disk.attach(host, DISK);
@@ -182,7 +204,10 @@ class DeviceReleaseIT {
     shell(owner, release);
     awaitRunning(cluster, peerOf(cluster, owner));
     assertEquals(1, disk.countOpenFileSystems());
-    assertFalse(status(owner).contains(StatusProblem.Code.DEVICE_IN_USE.id()));
+    // A node's problems reach its peer's status a moment later.
+    cluster.lab.await(
+        "the status reports no device in use",
+        () -> !status(owner).contains(StatusProblem.Code.DEVICE_IN_USE.id()));
   }
 
   private static void awaitHolder(Cluster cluster, LabHost host, String holder) {

@@ -97,9 +97,17 @@ final class MountInspector {
   /** Makes the following stop wait for a device that a start has found in use. */
   void recordConfiguredDevice() throws InterruptedException {
     Optional<BlockDevice> device = configuredDevice();
-    if (device.isPresent() && ownRecords().isEmpty()) {
+    if (device.isPresent() && ownRecords().isEmpty() && !isMountedByHost(device.get())) {
       records.add(new Entry(key, device.get(), "", device.get().number()));
     }
+  }
+
+  /**
+   * Whether the host itself shows a mount of the device. If the resource has not made it, no stop
+   * ends it, and if fstab has it, the reboot after a failed stop does not either.
+   */
+  private boolean isMountedByHost(BlockDevice device) {
+    return readTable().stream().anyMatch(device::isSourceOf);
   }
 
   Optional<BlockDevice> configuredDevice() throws InterruptedException {
@@ -130,6 +138,15 @@ final class MountInspector {
 
   /** What keeps a resource in use that its script has reported as stopped. */
   Optional<Hold> findHoldAfterStop() throws InterruptedException {
+    return ownRecords().isEmpty() && configuredDevice().filter(this::isMountedByHost).isPresent()
+        ? Optional.empty()
+        : findAnyHold();
+  }
+
+  /**
+   * As {@link #findHoldAfterStop}, but also a mount that the host has made in another directory.
+   */
+  Optional<Hold> findAnyHold() throws InterruptedException {
     return findHold(/* starting= */ false);
   }
 

@@ -1,7 +1,7 @@
 package heartbeat4j.daemon.storage;
 
+import heartbeat4j.protocol.model.resource.ResourceIdentity;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -13,9 +13,6 @@ import java.util.regex.Pattern;
  * @param source a path, a tag such as {@code UUID=...} or {@code -Ldata}, or a network share
  */
 record MountSettings(String source, String directory, String type, String options) {
-  /** Several kernels may have these open at the same time. */
-  private static final List<String> CLUSTER_TYPES = List.of("gfs2", "ocfs2");
-
   private static final Pattern TAG =
       Pattern.compile("(?:((?:PART)?(?:UUID|LABEL)|ID)=|-([UL]) *|--(uuid|label)[ =])\"?(.+?)\"?");
 
@@ -28,7 +25,7 @@ record MountSettings(String source, String directory, String type, String option
   }
 
   static boolean isClusterType(String type) {
-    return CLUSTER_TYPES.contains(type);
+    return ResourceIdentity.CLUSTER_FILE_SYSTEMS.contains(type);
   }
 
   Optional<Tag> tag() {

@@ -236,7 +236,7 @@ public final class StorageGuard implements AutoCloseable {
       if (status != ResourceStatus.STOPPED || (stray && isAnyMountChanging())) {
         return result;
       }
-      Optional<Hold> hold = inspector.findHoldAfterStop();
+      Optional<Hold> hold = stray ? inspector.findAnyHold() : inspector.findHoldAfterStop();
       if (hold.isEmpty()) {
         reports.clear(job.resource());
         return result;

@@ -79,6 +79,16 @@ final class GroupLine {
     return records.of(resource).isUsedBy(current.name());
   }
 
+  /** Whether no group has started or found the resource since its last stop. */
+  boolean isInactive(Resource resource) {
+    return records.of(resource).users().isEmpty();
+  }
+
+  /** Whether the resource may be active, and for this group alone. */
+  boolean isOnlyUserOf(Resource resource) {
+    return List.copyOf(records.of(resource).users()).equals(List.of(current.name()));
+  }
+
   /** From now on only a successful stop or status proves that this resource is inactive. */
   void assumeActive(Resource resource) {
     records.of(resource).assumeActive(current.name());

@@ -7,6 +7,7 @@ import static heartbeat4j.protocol.model.Notice.Level.WARN;
 import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.protocol.model.resource.ResourceIdentity;
 import heartbeat4j.protocol.model.resource.ResourceStatus;
 import heartbeat4j.protocol.model.resource.ScriptResult;
 import heartbeat4j.protocol.model.resource.StatusText;
@@ -58,6 +59,14 @@ final class GroupStarts {
   /** Maintenance has begun since this start did. */
   private boolean cancelled;
 
+  /** Set while a peer holds the group; cleared when a start ends or has unmounted a stale mount. */
+  private boolean heldByPeer;
+
+  /**
+   * The members of the present batch that no group had started or found before its status calls.
+   */
+  private List<Resource> inactiveBeforeCheck = List.of();
+
   GroupStarts(
       GroupLine line,
       GroupRunState runState,
@@ -79,6 +88,10 @@ final class GroupStarts {
 
   void setLineTruncated(boolean heldBack) {
     truncated = heldBack;
+  }
+
+  void recordHeldByPeer() {
+    heldByPeer = true;
   }
 
   /** Ends the current start before its next start script. A running script is not interrupted. */
@@ -144,13 +157,15 @@ final class GroupStarts {
       finish();
     } else {
       int batchSize = scripts.nextBatchSize(line.current(), indexes);
-      scripts.run(line.current(), Work.CHECK, indexes.subList(0, batchSize));
+      List<Integer> batch = indexes.subList(0, batchSize);
+      inactiveBeforeCheck = batch.stream().map(this::resourceAt).filter(line::isInactive).toList();
+      scripts.run(line.current(), Work.CHECK, batch);
     }
   }
 
   /** Handles the results of a batch of status calls. */
   void onStatusChecked() {
-    if (tryStopIfReleased()) {
+    if (tryStopIfReleased() || tryStopStaleMount()) {
       return;
     }
     List<Integer> missing = new ArrayList<>();
@@ -184,6 +199,26 @@ final class GroupStarts {
       stops.stopGroup(GroupState.STOPPED, "it was released while it was starting");
     }
     return !runState.isWanted();
+  }
+
+  /**
+   * Stops the group if one of its file systems was mounted here, such as by fstab, while a peer
+   * could write to it. The next start then mounts it again.
+   */
+  private boolean tryStopStaleMount() {
+    if (wasRunning || !heldByPeer || runState.target() != TargetState.WANTED) {
+      return false;
+    }
+    for (Resource resource : inactiveBeforeCheck) {
+      if (ResourceIdentity.isExclusiveMount(resource) && line.isOnlyUserOf(resource)) {
+        heldByPeer = false;
+        String reason = "it was mounted here while another node had the group";
+        outbox.logDecision(WARN, "Unmounting %s before its start".formatted(resource), reason);
+        stops.stopGroup(GroupState.STOPPED, "%s had a stale mount".formatted(resource));
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Resources are being added to the running group, and this is not one of them. */
@@ -304,6 +339,7 @@ final class GroupStarts {
   }
 
   private void finish() {
+    heldByPeer = false;
     line.onStartCompleted();
     markGroupHeld();
     established |= !truncated && !line.hasPendingChange();

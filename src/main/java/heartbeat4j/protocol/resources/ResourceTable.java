@@ -288,6 +288,11 @@ public final class ResourceTable implements LocalResources {
     runners.forEach((name, runner) -> previous.findRunner(name).ifPresent(runner::continueFrom));
   }
 
+  /** A peer holds the group, so a mount of its file systems on this node has stale caches. */
+  public void recordHeldByPeer(GroupName name) {
+    findRunner(name).ifPresent(runner -> runner.starts().recordHeldByPeer());
+  }
+
   /** Takes effect once the group runs here and no other node may run it. */
   public void requestReclaim(GroupName name, Reclaim reclaim) {
     findRunner(name).ifPresent(runner -> runner.reclaims().request(reclaim));

@@ -43,6 +43,10 @@ public record ResourceIdentity(Kind kind, String name) {
           "gcp-vpc-move-vip",
           "gcp-vpc-move-route");
   private static final List<String> STATELESS = List.of("MailTo", "Delay", "SendArp");
+
+  /** The types of file systems that several kernels may have open at the same time. */
+  public static final List<String> CLUSTER_FILE_SYSTEMS = List.of("gfs2", "ocfs2");
+
   private static final List<String> STORAGE =
       List.of("Filesystem", "drbddisk", "drbd", "LVM", "LVM-activate", "Raid1");
 
@@ -61,11 +65,8 @@ public record ResourceIdentity(Kind kind, String name) {
       String type = agentOf(resource);
       return new ResourceIdentity(kindOfAgent(type), "OCF::" + type + "::" + arguments.getLast());
     }
-    boolean device =
-        script.equals("Filesystem")
-            && !arguments.isEmpty()
-            && arguments.getFirst().matches("(/dev/|UUID=|LABEL=|-[LU]).+");
-    return new ResourceIdentity(kindOfAgent(script), device ? arguments.getFirst() : key);
+    return new ResourceIdentity(
+        kindOfAgent(script), namesDevice(resource) ? arguments.getFirst() : key);
   }
 
   /** Whether the resource is neither an address nor storage, and holds a state. */
@@ -79,6 +80,28 @@ public record ResourceIdentity(Kind kind, String name) {
    */
   public static boolean isExclusiveStorage(Resource resource) {
     return of(resource).kind == Kind.STORAGE && !agentOf(resource).equals("drbd");
+  }
+
+  /**
+   * Whether the resource mounts a file system that only one kernel may have open. That is assumed
+   * of the OCF agent and of mount units, whose settings are not in haresources.
+   */
+  public static boolean isExclusiveMount(Resource resource) {
+    if (!resource.script().equals("Filesystem")) {
+      return agentOf(resource).equals("Filesystem") || resource.script().endsWith(".mount");
+    }
+    List<String> arguments = resource.arguments();
+    // A link to a device, or an image file; two slashes begin a CIFS share.
+    boolean localPath = !arguments.isEmpty() && arguments.getFirst().matches("/[^/].*");
+    return (namesDevice(resource) || localPath)
+        && arguments.stream()
+            .noneMatch(it -> CLUSTER_FILE_SYSTEMS.contains(it) || it.matches("(.*,)?r?bind(,.*)?"));
+  }
+
+  private static boolean namesDevice(Resource resource) {
+    return resource.script().equals("Filesystem")
+        && !resource.arguments().isEmpty()
+        && resource.arguments().getFirst().matches("(/dev/|UUID=|LABEL=|-[LU]).+");
   }
 
   /**

@@ -228,6 +228,9 @@ public final class Candidacy {
         bundle().parts().stream().anyMatch(it -> electorate.mayBeRunningOnPeer(now, it));
     if (mayRunOnPeer) {
       listener.onPossiblyRunningOnPeer(now);
+      if (stance() == Stance.IDLE && electorate.isHeldByPeer(now, name())) {
+        bundle().groups().forEach(it -> resources.recordHeldByPeer(it.name()));
+      }
     }
     placement.beginEvaluation(now, mayRunOnPeer);
     contested = isAlsoReportedByPeer(now);
