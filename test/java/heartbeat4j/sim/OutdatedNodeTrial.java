@@ -115,6 +115,7 @@ final class OutdatedNodeTrial {
       case 0 -> whileDisabled(List.of(line), () -> {});
       case 1 -> {
         world.trace("world", "OPERATOR moves %s to %s".formatted(line.name(), outdated.name()));
+        world.recordManualMove();
         any(world.machines())
             .submitCommand(
                 new OperatorCommand.Move(line.name(), outdated.name(), Duration.ZERO, ""));
