@@ -12,6 +12,7 @@ import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.SortedSet;
 
 /**
  * Tracks which groups must be evaluated again in a step. A large cluster receives hundreds of
@@ -33,6 +34,7 @@ final class DirtyGroups {
       boolean evictsGroups,
       HealthPenalty ownPenalty,
       OutdatedNodes outdated,
+      List<SortedSet<String>> groupsOfPeers,
       List<PeerOwnershipState.Summary> members) {}
 
   private final Set<GroupName> marked = new LinkedHashSet<>();
@@ -46,6 +48,7 @@ final class DirtyGroups {
           /* evictsGroups= */ false,
           HealthPenalty.NONE,
           OutdatedNodes.NONE,
+          List.of(),
           List.of());
 
   /** Set by an event that may affect any group; cleared by the next evaluation. */

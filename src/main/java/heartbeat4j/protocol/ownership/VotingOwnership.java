@@ -493,6 +493,7 @@ public final class VotingOwnership implements OwnershipProtocol {
         electorate.memberChange().mustReleaseAllGroups(),
         electorate.ownPenalty(),
         electorate.outdatedNodes(),
+        electorate.groupsOfPeersWithOtherHaresources(),
         electorate.peers().stream().map(member -> member.summaryForChangeDetection(now)).toList());
   }
 

@@ -5,9 +5,13 @@ import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.safety.voting.ClaimState;
 import heartbeat4j.protocol.safety.voting.Electorate;
+import java.time.Duration;
 
 /** Decides when this node may request votes for one bundle, so that better nodes go first. */
 public final class RequestSchedule {
+  /** How long a new group waits for the operator to reload the other node of a pair too. */
+  private static final Duration MANUAL_ROLLOUT_TIME = Duration.ofMinutes(1);
+
   private final ClaimState claim;
   private final Ranking ranking;
   private final Electorate electorate;
@@ -17,6 +21,9 @@ public final class RequestSchedule {
 
   /** Set for good once any node has held the bundle; until then, absent nodes are expected. */
   private boolean everHeld;
+
+  /** Set for good once a peer has reported that it holds the bundle. */
+  private boolean everHeldByPeer;
 
   RequestSchedule(ClaimState claim, Ranking ranking) {
     this.claim = claim;
@@ -37,12 +44,12 @@ public final class RequestSchedule {
     boolean held = claim.stance().mayBeRunning();
     boolean unowned = willing && !mayRunOnPeer && !held;
     unownedSince = unowned ? Moment.earlier(unownedSince, now) : Moment.NEVER;
+    // Only a pair needs it later, so larger clusters skip the search.
+    if (!everHeld || (!everHeldByPeer && electorate.peers().size() == 1)) {
+      everHeldByPeer = electorate.isHeldByPeer(now, claim.name());
+    }
     // An owner that hands the bundle over before starting it never reports that it holds it.
-    everHeld =
-        everHeld
-            || held
-            || electorate.isHeldByPeer(now, claim.name())
-            || ranking.pendingHandover(claim).isPresent();
+    everHeld = everHeld || held || everHeldByPeer || ranking.pendingHandover(claim).isPresent();
   }
 
   /** Delays the next request. The vote may be split, so a higher-priority node retries sooner. */
@@ -72,11 +79,26 @@ public final class RequestSchedule {
         everHeld
             ? ranking.countBetterEligibleNodes(now, claim)
             : ranking.countBetterNodesAtColdStart(now, claim);
-    // A peer with other lines may not know an empty resource set, and could never take it back.
-    if (nodesAhead > 0 && claim.bundle().isEmpty() && electorate.mayPeerHaveOtherGroups()) {
+    Moment turnAt = unownedSince.plus(Durations.multiply(electorate.voteTimeout(), nodesAhead));
+    return nodesAhead > 0 && electorate.mayPeerHaveOtherGroups()
+        ? postponeForOtherHaresources(turnAt)
+        : turnAt;
+  }
+
+  /** This node's turn in a pair whose better node has another haresources. */
+  private Moment postponeForOtherHaresources(Moment turnAt) {
+    if (claim.bundle().isEmpty()) {
+      // The peer may not know an empty resource set, and could never take it back.
       return Moment.NEVER;
     }
-    return unownedSince.plus(Durations.multiply(electorate.voteTimeout(), nodesAhead));
+    if (!electorate.lacksBundle(electorate.peers().iterator().next().name(), claim)) {
+      return turnAt;
+    }
+    if (everHeldByPeer) {
+      // The operator has removed the group there, so it is meant to stay stopped.
+      return Moment.NEVER;
+    }
+    return everHeld ? turnAt : turnAt.plus(MANUAL_ROLLOUT_TIME);
   }
 
   /** While a change is rolled out, a peer is outdated for a moment, and lacks the new groups. */

@@ -6,6 +6,7 @@ import heartbeat4j.protocol.model.Durations;
 import heartbeat4j.protocol.model.Generation;
 import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.message.ConfigDigest;
 import heartbeat4j.protocol.model.message.HealthPenalty;
 import heartbeat4j.protocol.model.message.OwnershipReport;
 import heartbeat4j.protocol.model.message.OwnershipReport.Handover;
@@ -23,6 +24,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -160,6 +162,16 @@ public final class Electorate {
     Peer target = peer(node).peer();
     return claim.bundle().allGroupsMatch(group -> consistency.lacksGroup(target, group))
         && consistency.resourcesAlsoActiveOn(target, claim.activeResources()).isEmpty();
+  }
+
+  /** The checksums of the group names from which {@link #lacksBundle} follows. */
+  public List<SortedSet<String>> groupsOfPeersWithOtherHaresources() {
+    return hasSameHaresources()
+        ? List.of()
+        : consistency.livePeers().stream()
+            .flatMap(it -> consistency.filesOf(it).held().stream())
+            .map(ConfigDigest.Held::groups)
+            .toList();
   }
 
   public boolean isWillingToOwnGroups() {
