@@ -5,6 +5,8 @@ import heartbeat4j.config.model.HostFacts;
 import heartbeat4j.protocol.model.policy.Monitor;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.util.Arrays;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -63,11 +65,11 @@ final class ApplicationCheckParser {
     try {
       URI uri = new URI(text);
       if (uri.getHost() != null && uri.getPort() != 0 && uri.getPort() <= PORT_MAX) {
-        return Optional.of(new ApplicationCheck.Url(uri));
+        ApplicationCheck.Url url = new ApplicationCheck.Url(uri);
+        warnOfAmbiguity(options, url);
+        return Optional.of(url);
       }
-      options.error(
-          "url= has no valid host and port; write them %s, and an @ in a password as %%40",
-          EXAMPLE);
+      reportInvalidHost(options, uri);
     } catch (URISyntaxException e) {
       options.error(
           "url= is malformed at character %d; write it %s, and percent-encode special"
@@ -75,5 +77,34 @@ final class ApplicationCheckParser {
           e.getIndex() + 1, EXAMPLE);
     }
     return Optional.empty();
+  }
+
+  private static void warnOfAmbiguity(DirectiveOptions options, ApplicationCheck.Url url) {
+    if (url.mayHaveSplitPassword()) {
+      options.warn(
+          "url= has an @ after a / or ?, so the text before that is read as host and port; in a"
+              + " password, write / as %%2F and ? as %%3F; elsewhere, write @ as %%40");
+    }
+    String text = url.uri().toString();
+    if (Arrays.stream(text.split("[,;]")).skip(1).anyMatch(options::isOption)) {
+      options.warn(
+          "an option after a comma or semicolon is read as part of the URL; separate it with a"
+              + " space");
+    }
+  }
+
+  private static void reportInvalidHost(DirectiveOptions options, URI uri) {
+    String authority = Objects.requireNonNullElse(uri.getRawAuthority(), "");
+    boolean splitPassword = !authority.contains("@") && uri.toString().contains("@");
+    if (!splitPassword && authority.substring(authority.lastIndexOf('@') + 1).contains("_")) {
+      options.error(
+          "url= cannot have an underscore in its host name; use the IP address, or"
+              + " command=\"curl -fsS URL\"");
+    } else {
+      options.error(
+          "url= has no valid host and port; write them %s; in a password, write @ as %%40, / as"
+              + " %%2F and ? as %%3F",
+          EXAMPLE);
+    }
   }
 }

@@ -139,6 +139,12 @@ final class CommandValidator {
     if (program.startsWith("/")) {
       return Optional.of(program);
     }
+    if (program.matches("(?s)[A-Za-z_]\\w*=.*")) {
+      options.error(
+          "the command begins with a variable; write env before it, as in \"env %s=... PROGRAM\"",
+          ConfigText.beforeAnyOf("=", program));
+      return Optional.empty();
+    }
     if (program.contains("/")) {
       options.error("command %s is not a full path", ConfigText.quoted(program));
       return Optional.empty();

@@ -53,6 +53,9 @@ final class DirectiveOptions {
   private String rest;
   private boolean failed;
 
+  /** Whether the line ends with a command; set before the options are parsed. */
+  private boolean beforeCommand;
+
   private DirectiveOptions(Place place, String subject, String text, List<String> keys) {
     this.place = place;
     this.subject = subject;
@@ -78,6 +81,7 @@ final class DirectiveOptions {
   static DirectiveOptions parseBeforeCommand(
       Place place, String subject, String text, List<String> keys) {
     DirectiveOptions options = new DirectiveOptions(place, subject, text, keys);
+    options.beforeCommand = true;
     options.consumeOptions();
     return options;
   }
@@ -144,16 +148,7 @@ final class DirectiveOptions {
   private void addOption(String writtenKey, String value) {
     String key = isListOption(writtenKey) && keys.contains(GROUPS) ? GROUPS : writtenKey;
     if (!keys.contains(key)) {
-      String hint =
-          writtenKey.equals("script") || writtenKey.equals("command")
-              ? "; put the command at the end of the line, without an option name"
-              : writtenKey.equals(writtenKey.toUpperCase(Locale.ROOT))
-                  ? "; set an environment variable with \"env %s=%s COMMAND\""
-                      .formatted(ConfigText.printable(writtenKey), ConfigText.printable(value))
-                  : ConfigText.closestMatch(key, keys)
-                      .map(suggestion -> ", did you mean \"" + suggestion + "=\"?")
-                      .orElse("; valid options are " + String.join("=, ", keys) + "=");
-      error("unknown option %s%s", ConfigText.quoted(writtenKey + "="), hint);
+      error("unknown option %s%s", ConfigText.quoted(writtenKey + "="), suggestOption(writtenKey));
     } else if (value.isEmpty() && PRIVATE_KEYS.contains(key)) {
       error("%s= has no value; write it directly after the equals sign", key);
       rest = "";
@@ -171,6 +166,25 @@ final class DirectiveOptions {
         rest = rest.substring(rest.indexOf(unit.group(1)) + unit.group(1).length());
       }
     }
+  }
+
+  /** The advice for an unknown option. It omits the value, which may be a password. */
+  private String suggestOption(String writtenKey) {
+    String key = ConfigText.lowerCase(writtenKey);
+    boolean hasCommandOption = keys.contains(ApplicationCheckParser.COMMAND);
+    boolean namesCommand = key.equals("script") || key.equals(ApplicationCheckParser.COMMAND);
+    boolean variable = writtenKey.equals(key.toUpperCase(Locale.ROOT)) && !keys.contains(key);
+    if (namesCommand && hasCommandOption) {
+      return ", did you mean \"command=\"?";
+    } else if (namesCommand && beforeCommand) {
+      return "; put the command at the end of the line, without an option name";
+    } else if (variable && (hasCommandOption || beforeCommand)) {
+      return "; set an environment variable with %s\"env %s=... COMMAND\""
+          .formatted(hasCommandOption ? "command=" : "", writtenKey);
+    }
+    return ConfigText.closestMatch(key, keys)
+        .map(suggestion -> ", did you mean \"" + suggestion + "=\"?")
+        .orElse("; valid options are " + String.join("=, ", keys) + "=");
   }
 
   /** Rejects keepalived's syntax {@code interval 5}, and {@code interval = 5}. */

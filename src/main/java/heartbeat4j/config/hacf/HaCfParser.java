@@ -13,6 +13,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /** Parses ha.cf line by line into a draft, reporting invalid lines and continuing. */
 public final class HaCfParser {
@@ -30,6 +31,11 @@ public final class HaCfParser {
           "virtual_ipaddress",
           "virtual_server",
           "nopreempt");
+
+  private static final Pattern CUT_LOGIN =
+      Pattern.compile("[^#]*\\burl=[\"']?https?://[^\\s/?#]*+#\\S*@");
+  private static final Pattern HOST_AT_END =
+      Pattern.compile("url=https?://(?:[^\\s@]*@)?[A-Za-z0-9.-]+(?::\\d*)?$");
 
   private final ConfigDraft draft;
   private final ValueDirectives valueDirectives;
@@ -68,10 +74,29 @@ public final class HaCfParser {
           ConfigText.PIECE_BYTES_MAX);
     } else if (directive.isEmpty()) {
       reportUnknownDirective(place, name);
+    } else if (directive.get() == Directive.MONITOR && isCutInLogin(piece.text())) {
+      reportCutLogin(place, line);
     } else {
       parseDirective(place, directive.get(), rest);
     }
     warnOfIgnoredText(piece);
+  }
+
+  private static boolean isCutInLogin(String text) {
+    return CUT_LOGIN.matcher(text).lookingAt();
+  }
+
+  /**
+   * What remains of {@code http://watch:2024#blue@localhost/} is a valid URL of another host.
+   * Earlier versions load such a line, but its check would fail and restart a healthy service.
+   */
+  private static void reportCutLogin(Place place, String line) {
+    String text = "monitor: # starts a comment in the URL's password%s; write it as %%23";
+    if (HOST_AT_END.matcher(line).find()) {
+      place.warn("%s", text.formatted(", so this line is ignored"));
+    } else {
+      place.error("%s", text.formatted(""));
+    }
   }
 
   /** Warns about classic Mac OS line ends: the text after a carriage return is ignored. */

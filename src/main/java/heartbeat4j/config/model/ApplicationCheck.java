@@ -28,8 +28,17 @@ public sealed interface ApplicationCheck {
       return uri.getHost() + (uri.getPort() < 0 ? "" : ":" + uri.getPort());
     }
 
+    /** Whether a "/" or "?" in a password may have turned the login into host and port. */
+    public boolean mayHaveSplitPassword() {
+      return (uri.getRawUserInfo() != null || uri.getRawAuthority().contains(":"))
+          && (uri.getRawPath() + uri.getRawQuery()).contains("@");
+    }
+
     @Override
     public String abbreviated() {
+      if (mayHaveSplitPassword()) {
+        return "url=" + uri.getScheme() + "://...";
+      }
       return "url=%s://%s%s%s"
           .formatted(
               uri.getScheme(),
