@@ -143,6 +143,25 @@
       <outputDirectory>usr/lib/systemd/system</outputDirectory>
       <fileMode>0644</fileMode>
     </file>
+    <!-- A name that ends in a dash applies to all scopes with that prefix. -->
+    <file>
+      <source>src/main/deb/heartbeat-scope.conf</source>
+      <outputDirectory>usr/lib/systemd/system/docker-.scope.d</outputDirectory>
+      <destName>50-heartbeat.conf</destName>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
+      <source>src/main/deb/heartbeat-scope.conf</source>
+      <outputDirectory>usr/lib/systemd/system/libpod-.scope.d</outputDirectory>
+      <destName>50-heartbeat.conf</destName>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
+      <source>src/main/deb/heartbeat-scope.conf</source>
+      <outputDirectory>usr/lib/systemd/system/machine-.scope.d</outputDirectory>
+      <destName>50-heartbeat.conf</destName>
+      <fileMode>0644</fileMode>
+    </file>
     <file>
       <source>src/main/deb/firewalld.xml</source>
       <outputDirectory>usr/lib/firewalld/services</outputDirectory>

@@ -93,6 +93,7 @@
       <outputDirectory>share</outputDirectory>
       <includes>
         <include>heartbeat.service</include>
+        <include>heartbeat-scope.conf</include>
         <include>heartbeat.init</include>
       </includes>
     </fileSet>

@@ -17,6 +17,10 @@ class SystemdUnitTest {
     "'', false",
   })
   void onlyARestartJobOfTheUnitCountsAsARestart(String line, boolean restart) {
-    assertEquals(restart, SystemdUnit.isRestartJob(line, "heartbeat.service"));
+    assertEquals(
+        restart,
+        SystemdUnit.Job.parse(line)
+            .filter(job -> job.isRestartOf("heartbeat.service"))
+            .isPresent());
   }
 }

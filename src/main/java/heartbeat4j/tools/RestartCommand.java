@@ -213,16 +213,22 @@ final class RestartCommand implements Callable<Integer> {
     if (unit.isEmpty()) {
       return stopForRestart(pid.getAsLong()).orElse(ExitCode.FAILURE);
     }
+    try (var _ = WaitingStartJobs.releaseFor(unit)) {
+      return stopUnit(pid.getAsLong());
+    }
+  }
+
+  private ExitCode stopUnit(long pid) throws InterruptedException {
     // systemd terminates the daemon as soon as ExecStop ends, so a refused restart cannot be
     // cancelled. Retry it for as long as the restart job exists.
     while (SystemdUnit.isRestarting(unit)) {
-      Optional<ExitCode> code = stopForRestart(pid.getAsLong());
+      Optional<ExitCode> code = stopForRestart(pid);
       if (code.isPresent()) {
         return code.get();
       }
       Thread.sleep(RETRY_INTERVAL);
     }
-    return shutDownDaemon(pid.getAsLong());
+    return shutDownDaemon(pid);
   }
 
   /** Ends the daemon, by a shutdown if necessary; empty if that would cause an outage. */

@@ -19,20 +19,47 @@ final class SystemdUnit {
 
   private SystemdUnit() {}
 
-  /** Whether systemd is stopping the unit as part of a restart. */
-  static boolean isRestarting(String unit) {
-    return runSystemctl("list-jobs", "--no-legend", "--plain", "--full").stream()
-        .flatMap(String::lines)
-        .anyMatch(line -> isRestartJob(line, unit));
+  /** A queued or running job of systemd. */
+  record Job(String unit, String type, String state) {
+    /** Reads a line of {@code systemctl list-jobs}: job number, unit, type and state. */
+    static Optional<Job> parse(String line) {
+      String[] columns = line.strip().split("\\s+");
+      return columns.length < 4
+          ? Optional.empty()
+          : Optional.of(new Job(columns[1], columns[2], columns[3]));
+    }
+
+    boolean isRestartOf(String name) {
+      return unit.equals(name) && type.equals("restart");
+    }
+
+    boolean isWaitingStart() {
+      return type.equals("start") && state.equals("waiting");
+    }
   }
 
-  /**
-   * Whether a line of {@code systemctl list-jobs} is a restart job of the unit. Its columns are job
-   * number, unit, type and state.
-   */
-  static boolean isRestartJob(String line, String unit) {
-    List<String> columns = List.of(line.strip().split("\\s+"));
-    return columns.size() >= 3 && columns.get(1).equals(unit) && columns.get(2).equals("restart");
+  /** Whether systemd is stopping the unit as part of a restart. */
+  static boolean isRestarting(String unit) {
+    return listJobs().stream().anyMatch(job -> job.isRestartOf(unit));
+  }
+
+  /** Empty if systemd does not answer. */
+  static List<Job> listJobs() {
+    return runSystemctl("list-jobs", "--no-legend", "--plain", "--full").stream()
+        .flatMap(String::lines)
+        .flatMap(line -> Job.parse(line).stream())
+        .toList();
+  }
+
+  /** The units that this one is directly ordered after. systemctl quotes escaped names. */
+  static List<String> predecessors(String unit) {
+    String names = runSystemctl("show", "--value", "--property=After", "--", unit).orElse("");
+    return List.of(names.replace("\"", "").replace("\\\\", "\\").strip().split(" "));
+  }
+
+  /** systemd merges this job with a waiting one, which then no longer waits for other jobs. */
+  static void startIgnoringOrder(String unit) {
+    runSystemctl("start", "--no-block", "--job-mode=ignore-dependencies", "--", unit);
   }
 
   /** Whether that process is the unit's main process. */
