@@ -1,13 +1,17 @@
 package heartbeat4j.daemon;
 
 import heartbeat4j.linux.Libc;
+import heartbeat4j.linux.NativeCallException;
 import heartbeat4j.linux.link.Device;
 import heartbeat4j.linux.link.Devices;
 import heartbeat4j.linux.netlink.InterfaceAddress;
 import heartbeat4j.linux.netlink.InterfaceState;
 import heartbeat4j.linux.netlink.Netlink;
+import heartbeat4j.linux.packet.MembershipReport;
 import heartbeat4j.linux.packet.MulticastGroup;
 import java.io.IOException;
+import java.net.Inet4Address;
+import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.nio.channels.DatagramChannel;
 import java.util.List;
@@ -58,5 +62,26 @@ public final class LinkDevices implements Devices {
   public void joinMulticastGroup(DatagramChannel socket, InetAddress group, Device device)
       throws IOException {
     MulticastGroup.join(socket, group, device.index());
+  }
+
+  @Override
+  public void reportMembership(InetAddress group, Device device) throws IOException {
+    try {
+      if (group instanceof Inet4Address) {
+        MembershipReport.sendIgmp(group, device.index());
+      } else {
+        MembershipReport.sendMld(group, linkLocalAddress(device), device.index());
+      }
+    } catch (NativeCallException e) {
+      throw new IOException(e.getMessage(), e);
+    }
+  }
+
+  private static InetAddress linkLocalAddress(Device device) throws IOException {
+    return device.addresses().stream()
+        .map(Device.Address::address)
+        .filter(address -> address instanceof Inet6Address && address.isLinkLocalAddress())
+        .findFirst()
+        .orElseThrow(() -> new IOException(device.name() + " has no link-local address"));
   }
 }

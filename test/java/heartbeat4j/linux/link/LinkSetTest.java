@@ -57,6 +57,9 @@ class LinkSetTest {
         throws IOException {
       real.joinMulticastGroup(socket, group, device);
     }
+
+    @Override
+    public void reportMembership(InetAddress group, Device device) {}
   }
 
   /** Gives the interface another address at every lookup. */

@@ -32,4 +32,7 @@ public interface Devices {
   /** Joins a multicast group on that interface, independently of its addresses. */
   void joinMulticastGroup(DatagramChannel socket, InetAddress group, Device device)
       throws IOException;
+
+  /** Reports to the switches on that interface that this host is in the group; does not block. */
+  void reportMembership(InetAddress group, Device device) throws IOException;
 }

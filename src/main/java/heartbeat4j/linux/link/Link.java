@@ -54,6 +54,7 @@ public final class Link {
   private final LinkListener listener;
   private final LongSupplier clock;
   private final LinkStateTracker stateTracker;
+  private final MembershipRefresher membership;
   private final LinkCounters counters = new LinkCounters();
   private final BackOff backOff = new BackOff();
   private final BlockingQueue<Outgoing> queue = new ArrayBlockingQueue<>(QUEUE_PACKETS_MAX);
@@ -65,7 +66,10 @@ public final class Link {
   private long nextLookupNanos = Long.MIN_VALUE;
   private volatile LinkSockets sockets;
   private volatile LinkEndpoint endpoint;
-  private volatile boolean carrier;
+
+  /** As of the last check, which sets it before it opens the sockets. */
+  private volatile Device device;
+
   private volatile boolean closed;
 
   /** Set by the first {@link #onNetworkChanged}, which shows that changes are reported. */
@@ -80,6 +84,7 @@ public final class Link {
     this.devices = devices;
     this.listener = listener;
     this.clock = clock;
+    this.membership = new MembershipRefresher(medium, devices);
     this.stateTracker =
         new LinkStateTracker(() -> listener.onOpened(this), f -> listener.onFailed(this, f));
     this.monitor = Threads.unstarted("watch " + this, Threads.restarting(this::runMonitor));
@@ -104,7 +109,7 @@ public final class Link {
 
   /** Whether the sockets are open on an interface that has a carrier. */
   public boolean isOperational() {
-    return sockets != null && carrier;
+    return sockets != null && device.carrier();
   }
 
   public LinkCounts packetCounts() {
@@ -200,7 +205,7 @@ public final class Link {
     try {
       Routing.View view = routing.resolveCurrentRoute();
       endpoint = routing.endpointOf(view);
-      carrier = view.device().carrier();
+      device = view.device();
       LinkSockets current = sockets;
       if (current == null
           || !current.areOpen()
@@ -329,6 +334,7 @@ public final class Link {
         current != null && !current.equals(tried);
         current = sockets) {
       if (sendToAllDestinations(packet, current)) {
+        membership.reportIfDue(device, clock.getAsLong());
         return;
       }
       tried = current;
