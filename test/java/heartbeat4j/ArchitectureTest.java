@@ -70,6 +70,7 @@ class ArchitectureTest {
       config.diagnostics              protocol.model
       config.model                    protocol.* config.diagnostics
       config.syntax                   protocol.* config.diagnostics config.*
+      config.secrets                  config.diagnostics config.model
       config.host                     protocol.* config.diagnostics config.*
       config.explain                  protocol.* config.diagnostics config.*
       config.hacf                     protocol.* config.diagnostics config.*
@@ -85,8 +86,8 @@ class ArchitectureTest {
                                       balancer.dataplane
       balancer.ipvs                   protocol.model linux balancer.model balancer.runtime \
                                       balancer.dataplane
-      balancer.config                 protocol.model config.diagnostics balancer.model \
-                                      balancer.nft balancer.ipvs
+      balancer.config                 protocol.model config.diagnostics config.syntax \
+                                      config.secrets balancer.model balancer.nft balancer.ipvs
       balancer                        protocol.model linux config.diagnostics balancer.*
 
       daemon.engine                   protocol.* protocol.wire.auth protocol.wire linux.log
@@ -167,6 +168,7 @@ class ArchitectureTest {
       linux.threads
       config              java.net java.nio.charset
       config.diagnostics
+      config.secrets      java.net java.nio.charset com.google.gson
       balancer            java.io java.net java.nio java.sql javax.naming javax.net \
                           org.aaa4j.radius javax.security.auth.x500 org.bouncycastle \
                           org.apache.commons.net org.apache.hc.core5 org.xbill.DNS \

@@ -2,8 +2,9 @@ package heartbeat4j.tools.cluster;
 
 import heartbeat4j.config.ConfigFiles;
 import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.config.secrets.ConfigFormat;
+import heartbeat4j.config.secrets.DiffMasker;
 import heartbeat4j.tools.agent.NodeFile;
-import heartbeat4j.tools.report.DiffMasker;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
@@ -29,8 +30,9 @@ final class FileDiff {
       return text.add("(the contents are not shown)").toString();
     }
     List<String> nodes = HaCfText.of(before.text() + "\n" + after.text()).members();
+    ConfigFormat format = name.equals(ConfigFiles.HA_CF) ? ConfigFormat.HA_CF : ConfigFormat.OTHER;
     UnaryOperator<String> display =
-        line -> ConfigText.printable(DiffMasker.mask(name, line.replace('\t', ' '), nodes));
+        line -> ConfigText.printable(DiffMasker.mask(format, line.replace('\t', ' '), nodes));
     changedLines(before.text().lines().toList(), after.text().lines().toList(), display)
         .forEach(text::add);
     return text.toString();

@@ -2,9 +2,14 @@ package heartbeat4j.tools.report;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import heartbeat4j.balancer.config.DirectorDirective;
 import heartbeat4j.config.ConfigFiles;
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.Directive;
+import heartbeat4j.config.secrets.ConfigFormat;
+import heartbeat4j.config.secrets.Masker;
+import heartbeat4j.config.secrets.PublicWords;
+import heartbeat4j.config.secrets.Span;
 import heartbeat4j.config.syntax.PlainText;
 import heartbeat4j.daemon.config.DirectorFiles;
 import heartbeat4j.daemon.control.IoErrorText;
@@ -114,7 +119,7 @@ final class ConfigInventory {
       }
     }
     List<String> scripts = resources.stream().map(it -> ConfigText.lowerCase(it.script())).toList();
-    Masker masker = new Masker(new PublicWords(members(), scripts));
+    Masker masker = new Masker(new PublicWords(members(), scripts, DirectorDirective.ALL.keySet()));
     for (ConfigFile file : files.values()) {
       masker.learn(file.format(), file.text());
       String code = codeLines(file.text()).collect(Collectors.joining("\n"));

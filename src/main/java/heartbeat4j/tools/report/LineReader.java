@@ -2,15 +2,13 @@ package heartbeat4j.tools.report;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import heartbeat4j.config.secrets.Masker;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Optional;
 
 /** Reads the lines of a log in bounded memory, even if a crash has left it without line ends. */
 final class LineReader {
-  /** Ends a truncated line, as in the daemon's own log. */
-  static final String CUT_OFF = " [cut off]";
-
   private static final int LINE_BYTES_MAX = 16_384;
 
   private final InputStream input;
@@ -36,7 +34,7 @@ final class LineReader {
       if (next == '\n') {
         return Optional.of(new String(line, 0, length, ISO_8859_1) + suffix);
       } else if (length == line.length) {
-        suffix = CUT_OFF;
+        suffix = Masker.CUT_OFF;
       } else if (next != 0) {
         line[length++] = next;
       }

@@ -3,6 +3,7 @@ package heartbeat4j.tools.report;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.config.secrets.Masker;
 import heartbeat4j.daemon.config.HostName;
 import heartbeat4j.daemon.control.IoErrorText;
 import heartbeat4j.daemon.control.RuntimePaths;
@@ -224,7 +225,7 @@ public final class LocalReports implements NodeReports {
       text.append("$ ").append(command).append('\n');
       try (HostTool tool = new HostTool(ConfigText.splitWords(command))) {
         text.append(new String(tool.output().readNBytes(LogExcerpt.BYTES_MAX), ISO_8859_1));
-        text.append(tool.output().read() < 0 ? "" : LineReader.CUT_OFF);
+        text.append(tool.output().read() < 0 ? "" : Masker.CUT_OFF);
       } catch (IOException e) {
         text.append(IoErrorText.of(e)).append('\n');
       }

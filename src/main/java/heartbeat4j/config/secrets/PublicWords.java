@@ -1,4 +1,4 @@
-package heartbeat4j.tools.report;
+package heartbeat4j.config.secrets;
 
 import heartbeat4j.config.model.ConfigText;
 import java.util.Collection;
@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /** Decides which arguments stay readable, because a report would be useless without them. */
-final class PublicWords {
+public final class PublicWords {
   private static final String COMMON =
       """
             active admin all backup check cluster curl directive down echo error exit failed false
@@ -37,8 +37,11 @@ final class PublicWords {
 
   private final Set<String> words = new HashSet<>(ConfigText.splitWords(COMMON));
   private final Set<String> nodes;
+  private final Set<String> balancerDirectives;
 
-  PublicWords(Collection<String> nodes, Collection<String> scripts) {
+  public PublicWords(
+      Collection<String> nodes, Collection<String> scripts, Collection<String> balancerDirectives) {
+    this.balancerDirectives = Set.copyOf(balancerDirectives);
     this.nodes = Set.copyOf(nodes);
     words.addAll(nodes);
     words.addAll(scripts);
@@ -47,6 +50,10 @@ final class PublicWords {
   /** Whether the word occurs throughout a report, so that masking it would only reveal it. */
   boolean isCommon(String word) {
     return words.contains(ConfigText.lowerCase(word));
+  }
+
+  boolean isBalancerDirective(String word) {
+    return balancerDirectives.contains(word);
   }
 
   boolean isHarmless(String word) {

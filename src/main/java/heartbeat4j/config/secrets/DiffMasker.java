@@ -1,6 +1,5 @@
-package heartbeat4j.tools.report;
+package heartbeat4j.config.secrets;
 
-import heartbeat4j.config.ConfigFiles;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
@@ -25,9 +24,9 @@ public final class DiffMasker {
 
   private DiffMasker() {}
 
-  /** Masks one line of the file; the names of the nodes stay readable. */
-  public static String mask(String file, String text, List<String> nodes) {
-    PublicWords words = new PublicWords(nodes, List.of());
+  /** Masks one line of a file; the names of the nodes stay readable. */
+  public static String mask(ConfigFormat format, String text, List<String> nodes) {
+    PublicWords words = new PublicWords(nodes, List.of(), List.of());
     BitSet masked = new BitSet();
     ArgumentScanner scanner = new ArgumentScanner(words, new SecretValues(words), masked);
     Span line = Span.of(text);
@@ -36,7 +35,7 @@ public final class DiffMasker {
     line.findAll(LOGIN_OPTION).stream()
         .filter(it -> !words.isHostOrPath(it.unquoted().text()))
         .forEach(scanner::hide);
-    if (file.equals(ConfigFiles.HA_CF)) {
+    if (format == ConfigFormat.HA_CF) {
       Span code = Masker.withoutComment(ConfigFormat.HA_CF, line);
       ConfigFormat.HA_CF.scan(code, scanner, false);
       line.from(code.end())

@@ -1,4 +1,4 @@
-package heartbeat4j.tools.report;
+package heartbeat4j.config.secrets;
 
 import java.net.URL;
 import java.util.Arrays;
@@ -62,6 +62,10 @@ final class ArgumentScanner {
 
   private ArgumentScanner nested(boolean inProse) {
     return new ArgumentScanner(publicWords, values, masked, inProse, depth + 1);
+  }
+
+  PublicWords publicWords() {
+    return publicWords;
   }
 
   /** Masks the text in this line only. */

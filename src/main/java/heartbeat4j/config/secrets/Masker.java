@@ -1,4 +1,4 @@
-package heartbeat4j.tools.report;
+package heartbeat4j.config.secrets;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -12,6 +12,9 @@ import java.util.regex.Pattern;
 
 /** Replaces the secrets of one node's configuration, and whatever looks like a secret, in texts. */
 public final class Masker {
+  /** Ends a line that was truncated, perhaps within a secret. */
+  public static final String CUT_OFF = " [cut off]";
+
   private static final String MASK = "***";
 
   /** A "#" inside a word or a quotation may be part of a password, whatever the parser thinks. */
@@ -27,18 +30,18 @@ public final class Masker {
   /** Numbers keep resources apart that differ only in a masked argument. */
   private final Map<String, String> numberedMasks = new HashMap<>();
 
-  Masker(PublicWords publicWords) {
+  public Masker(PublicWords publicWords) {
     this.publicWords = publicWords;
     this.values = new SecretValues(publicWords);
   }
 
   /** Encodes a text as UTF-8, with one character for each byte. */
-  static String toBytes(String text) {
+  public static String toBytes(String text) {
     return new String(text.getBytes(UTF_8), ISO_8859_1);
   }
 
   /** Records the secrets of a file. Call this for all files before masking anything. */
-  void learn(ConfigFormat format, String text) {
+  public void learn(ConfigFormat format, String text) {
     text.lines().forEach(line -> scan(format, line));
     if (format == ConfigFormat.HARESOURCES) {
       // A continuation can split an argument.
@@ -57,12 +60,12 @@ public final class Masker {
   }
 
   /** Masks a configuration file and all its comments; the line numbers stay the same. */
-  String maskFile(ConfigFormat format, String text) {
+  public String maskFile(ConfigFormat format, String text) {
     return mapLines(text, line -> maskLine(line, scan(format, line)));
   }
 
   /** Masks a log or the output of a command. */
-  String mask(String text) {
+  public String mask(String text) {
     return mapLines(text, line -> maskLine(line, new BitSet()));
   }
 

@@ -1,4 +1,4 @@
-package heartbeat4j.tools.report;
+package heartbeat4j.config.secrets;
 
 import heartbeat4j.config.model.AgentAdapter;
 import heartbeat4j.config.model.ConfigText;

@@ -1,6 +1,5 @@
-package heartbeat4j.tools.report;
+package heartbeat4j.config.secrets;
 
-import heartbeat4j.balancer.config.DirectorDirective;
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.Directive;
 import java.util.Optional;
@@ -11,7 +10,7 @@ import java.util.regex.Pattern;
  * Where each kind of file can hold secrets. The daemon's parsers cannot tell: they skip comments
  * and the lines of other hosts, and return nothing for an invalid file.
  */
-enum ConfigFormat {
+public enum ConfigFormat {
   HA_CF,
   AUTHKEYS,
   HARESOURCES,
@@ -137,7 +136,7 @@ enum ConfigFormat {
     if (!setting.matches()) {
       if (!comment) {
         line.words().stream()
-            .filter(word -> !DirectorDirective.ALL.containsKey(word.text()))
+            .filter(word -> !scanner.publicWords().isBalancerDirective(word.text()))
             .forEach(word -> scanner.markUnknown(word.unquoted()));
       }
       return;
@@ -160,8 +159,7 @@ enum ConfigFormat {
           value.findAll(QUOTED).stream().limit(1).forEach(scanner::scanRequest);
       case "comment" -> scanner.forProse().markUnknown(value.unquoted());
       default -> {
-        DirectorDirective directive = DirectorDirective.ALL.get(name);
-        if (directive == null || directive.isSecret()) {
+        if (!scanner.publicWords().isBalancerDirective(name) || SecretPatterns.isSecretName(name)) {
           scanner.scanValue(name, value);
         }
       }

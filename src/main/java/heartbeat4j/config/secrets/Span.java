@@ -1,4 +1,4 @@
-package heartbeat4j.tools.report;
+package heartbeat4j.config.secrets;
 
 import heartbeat4j.config.model.ConfigText;
 import java.util.ArrayList;
@@ -8,7 +8,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** A part of a line, from {@code start} up to but excluding {@code end}. */
-record Span(String line, int start, int end) {
+public record Span(String line, int start, int end) {
   /** A word with its quoted parts, as a shell reads it; an unclosed quotation is accepted. */
   static final String SHELL_WORD =
       "(?:\"(?:[^\"\\\\]|\\\\.?)*+\"?|'[^']*+'?|\\\\.?|[^\\s\"'\\\\])++";
@@ -16,11 +16,11 @@ record Span(String line, int start, int end) {
   private static final Pattern SHELL_WORDS = Pattern.compile(SHELL_WORD, Pattern.DOTALL);
   private static final Pattern WORDS = Pattern.compile("\\S+");
 
-  static Span of(String line) {
+  public static Span of(String line) {
     return new Span(line, 0, line.length());
   }
 
-  String text() {
+  public String text() {
     return line.substring(start, end);
   }
 
@@ -41,7 +41,7 @@ record Span(String line, int start, int end) {
   }
 
   /** The last group of each match, or the whole match if the pattern has no group. */
-  List<Span> findAll(Pattern pattern) {
+  public List<Span> findAll(Pattern pattern) {
     List<Span> found = new ArrayList<>();
     Matcher match = matcher(pattern);
     while (match.find()) {

@@ -1,10 +1,11 @@
-package heartbeat4j.tools.report;
+package heartbeat4j.config.secrets;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.gson.Gson;
 import com.google.gson.JsonPrimitive;
+import heartbeat4j.balancer.config.DirectorDirective;
 import heartbeat4j.config.model.ConfigText;
 import java.io.IOException;
 import java.net.URLEncoder;
@@ -93,7 +94,8 @@ class MaskerTest {
   private final Masker masker = newMasker();
 
   private static Masker newMasker() {
-    return new Masker(new PublicWords(List.of("alice", "bob"), List.of("nginx")));
+    return new Masker(
+        new PublicWords(List.of("alice", "bob"), List.of("nginx"), DirectorDirective.ALL.keySet()));
   }
 
   @ParameterizedTest
@@ -157,10 +159,9 @@ class MaskerTest {
 
   @Test
   void sampleFilesMaskNothingInOtherTexts() throws IOException {
-    for (String name : List.of("etc-ha.d/ha.cf", "etc-ha.d/authkeys", "resources.d/floatip.conf")) {
-      Path file = Path.of(name);
-      masker.learn(ConfigInventory.formatOf(file), Files.readString(file));
-    }
+    masker.learn(ConfigFormat.HA_CF, Files.readString(Path.of("etc-ha.d/ha.cf")));
+    masker.learn(ConfigFormat.AUTHKEYS, Files.readString(Path.of("etc-ha.d/authkeys")));
+    masker.learn(ConfigFormat.ASSIGNMENTS, Files.readString(Path.of("resources.d/floatip.conf")));
     String line = "heartbeat4j is waiting for the key ...";
 
     assertEquals(line, masker.mask(line));

@@ -1,4 +1,4 @@
-package heartbeat4j.tools.report;
+package heartbeat4j.config.secrets;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
@@ -118,7 +118,7 @@ final class SecretValues {
             ? length >= INSIDE_WORD_LENGTH_MIN || isWholeWord(line, at, end)
             : length >= PREFIX_LENGTH_MIN
                 || line.startsWith("...", end)
-                || line.startsWith(LineReader.CUT_OFF, end);
+                || line.startsWith(Masker.CUT_OFF, end);
     return matches ? length : 0;
   }
 
