@@ -66,6 +66,7 @@ final class UnitResults {
     aSocketAndItsServiceStopTogether();
     anInitScriptDoesNotHideAFailedStop();
     aStopIncludesAllThatSystemdStopsWithTheUnit();
+    new UnitDisturbances(lab, host).check();
   }
 
   private void aUnitThatDoesNotRunHasNotStarted() {

@@ -81,6 +81,17 @@ public class ScriptRunnerTest {
   }
 
   @Test
+  void aJournalEntryIsNeverTheReasonForAStatus() throws Exception {
+    String body = "echo 'Active: inactive'; echo 'Jan 02 10:00:00 alice web[7]: ready'; exit 3";
+
+    start(script(body), List.of("status"), Map.of(), LONG);
+
+    ScriptResult result = next();
+    assertEquals(ScriptText.mark("Active: inactive"), result.outputLine());
+    assertEquals(result.outputLine(), result.errorLine());
+  }
+
+  @Test
   void longErrorOutputKeepsItsFirstAndLastLines() throws Exception {
     // Within the tail, within head and tail, and beyond both.
     for (int count : List.of(41, 1200, 5000)) {

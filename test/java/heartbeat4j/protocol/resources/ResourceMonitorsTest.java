@@ -15,6 +15,7 @@ import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.resource.JobId;
 import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.model.resource.ScriptResult;
+import heartbeat4j.protocol.model.resource.StatusText;
 import heartbeat4j.protocol.model.resource.Verb;
 import heartbeat4j.protocol.model.status.GroupCondition;
 import heartbeat4j.protocol.model.status.Status.GroupState;
@@ -39,6 +40,7 @@ class ResourceMonitorsTest {
   private final TreeSet<String> dying = new TreeSet<>();
   private boolean statusHangs;
   private boolean statusUnknown;
+  private String unknownOutput = "";
   private int applicationExitCode;
   private long jobs;
   private Moment now = START;
@@ -100,7 +102,7 @@ class ResourceMonitorsTest {
     }
     running.removeAll(dying);
     if (monitored && statusUnknown) {
-      return new ScriptResult(4, false, "", "HTTP 500");
+      return new ScriptResult(4, false, unknownOutput, "HTTP 500");
     }
     boolean runs = running.contains(name);
     if (run.verb() == Verb.STATUS) {
@@ -169,6 +171,23 @@ class ResourceMonitorsTest {
         "status: unknown, command check: HTTP 503",
         runner.inspect().view().resources().get(1).lastRun());
     assertTrue(runner.inspect().view().resources().get(1).stateUnknown());
+  }
+
+  @Test
+  void applicationCheckDecidesOnAnUnknownStatusUnlessSomeoneElseRestartsTheService() {
+    monitorApplication(Optional.of("web"), Monitor.Method.URL);
+    startAndConfirm();
+    applicationExitCode = 1;
+    statusUnknown = true;
+    unknownOutput = "unknown: web.service is " + StatusText.RESTARTED_BY_OTHERS;
+
+    advance(TargetState.WANTED, seconds(8));
+    assertEquals(List.of("status web", "status web"), calls);
+    assertTrue(runner.inspect().hasUnknownStatus());
+
+    unknownOutput = "unknown: systemd does not answer";
+    advance(TargetState.WANTED, seconds(5));
+    assertTrue(calls.contains("stop web"), calls::toString);
   }
 
   @Test

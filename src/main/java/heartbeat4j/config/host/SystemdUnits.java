@@ -56,7 +56,7 @@ public final class SystemdUnits {
     return TYPED.matcher(name).matches() ? name : name + SERVICE;
   }
 
-  boolean isSystemdRunning() {
+  public boolean isSystemdRunning() {
     return host.directoryEntry("/run/systemd/system").isPresent();
   }
 

@@ -27,17 +27,11 @@ final class ResourceAdapters {
 
   private final Optional<Path> home;
   private final SystemdUnits units;
-  private final boolean underSystemd;
 
-  /**
-   * Uses the scripts of one installation.
-   *
-   * @param underSystemd the daemon runs as a systemd service
-   */
-  ResourceAdapters(Optional<Path> home, SystemdUnits units, boolean underSystemd) {
+  /** Uses the scripts of one installation. */
+  ResourceAdapters(Optional<Path> home, SystemdUnits units) {
     this.home = home;
     this.units = units;
-    this.underSystemd = underSystemd;
   }
 
   /** For a resource that has no script in resource.d or init.d. */
@@ -54,7 +48,7 @@ final class ResourceAdapters {
 
   /** An init script may redirect to its unit, whose order and results then need the adapter. */
   Command wrapInitScript(Command command) {
-    if (!underSystemd || !command.script().startsWith(DaemonContext.INIT_D)) {
+    if (!command.script().startsWith(DaemonContext.INIT_D) || !units.isSystemdRunning()) {
       return command;
     }
     List<String> arguments = new ArrayList<>(List.of("--init", ByteText.of(command.script())));

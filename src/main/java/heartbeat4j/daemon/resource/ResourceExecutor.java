@@ -9,7 +9,6 @@ import heartbeat4j.daemon.config.LocalHostFacts;
 import heartbeat4j.daemon.control.RuntimePaths;
 import heartbeat4j.daemon.resource.ResourceAdapters.Command;
 import heartbeat4j.daemon.runtime.DaemonContext;
-import heartbeat4j.daemon.runtime.SystemdNotifier;
 import heartbeat4j.daemon.storage.StorageGuard;
 import heartbeat4j.daemon.vip.AddressWorker;
 import heartbeat4j.daemon.vip.KernelLeases;
@@ -87,8 +86,7 @@ public final class ResourceExecutor implements AutoCloseable {
     this.adapters =
         new ResourceAdapters(
             DaemonContext.HOME,
-            new SystemdUnits(new LocalHostFacts(configuration, Optional.empty())),
-            SystemdNotifier.ofThisProcess().isRunningUnderSystemd());
+            new SystemdUnits(new LocalHostFacts(configuration, Optional.empty())));
     this.worker = new AddressWorker(Netlink::open, context::makeCurrentThreadRealtime);
     worker.start();
     this.applicationChecks = new ApplicationChecks(createCheckRunner(context), context::log);

@@ -146,8 +146,12 @@ final class OutputFile {
 
   /** The last line, {@linkplain ScriptText#mark marked} for use in messages. */
   String lastLine() {
-    return ScriptText.mark(
-        ScriptText.truncate(ScriptText.lastLine(decodePlainText(tail)), LINE_CHARS_MAX));
+    return lastLineOf(tail());
+  }
+
+  static String lastLineOf(String text) {
+    String line = ScriptText.lastLine(ScriptText.stripTerminalControls(text));
+    return ScriptText.mark(ScriptText.truncate(line, LINE_CHARS_MAX));
   }
 
   /** The first and the last lines that are not blank. */

@@ -8,6 +8,7 @@ import heartbeat4j.linux.Libc;
 import heartbeat4j.linux.threads.Threads;
 import heartbeat4j.protocol.model.ScriptText;
 import heartbeat4j.protocol.model.resource.ScriptResult;
+import heartbeat4j.protocol.model.resource.StatusText;
 import heartbeat4j.protocol.model.resource.Verb;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -312,15 +313,22 @@ final class ScriptRun {
   private ScriptResult exitResult(int code) {
     String errorLine = errors.lastLine();
     if (errorLine.isEmpty() && code != 0) {
-      errorLine = output.lastLine();
+      errorLine = lastOutputLine();
     }
     return new ScriptResult(
         code,
         false,
         output.tail(),
         errorLine,
-        output.lastLine(),
+        lastOutputLine(),
         code == 0 ? List.of() : errorOutput());
+  }
+
+  /** An old journal entry must not appear as the reason for a status. */
+  private String lastOutputLine() {
+    return job.hasVerb(Verb.STATUS)
+        ? OutputFile.lastLineOf(StatusText.withoutJournal(output.tail()))
+        : output.lastLine();
   }
 
   /** Many init scripts print errors to standard output; for status, that is the result. */

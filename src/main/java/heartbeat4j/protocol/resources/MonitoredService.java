@@ -13,6 +13,7 @@ import heartbeat4j.protocol.model.policy.Monitor;
 import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.model.resource.ResourceStatus;
 import heartbeat4j.protocol.model.resource.ScriptResult;
+import heartbeat4j.protocol.model.resource.StatusText;
 import heartbeat4j.protocol.model.resource.Verb;
 import heartbeat4j.protocol.model.status.Status;
 import heartbeat4j.protocol.resources.GroupScripts.Work;
@@ -186,7 +187,7 @@ final class MonitoredService {
     }
     ResourceStatus status = ResourceStatus.of(resource, result);
     boolean failed = status == ResourceStatus.STOPPED || status == ResourceStatus.FAILED;
-    if (checksApplication() && !failed) {
+    if (checksApplication() && !failed && !StatusText.reportsRestartByOthers(result)) {
       applicationCheckDue = true;
       return Optional.empty();
     }

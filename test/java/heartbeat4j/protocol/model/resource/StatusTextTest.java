@@ -1,5 +1,6 @@
 package heartbeat4j.protocol.model.resource;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -78,6 +79,25 @@ class StatusTextTest {
   })
   void stoppedMessageOrNonZeroExitCodeCountsAsDead(int exitCode, String output) {
     assertFalse(StatusText.indicatesStillRunning(new ScriptResult(exitCode, false, output, "")));
+  }
+
+  @Test
+  void whatSystemctlQuotesFromTheServiceIsNotInterpreted() {
+    String state = "* web.service\n     Active: reloading (reload) since Sat 2027-01-02\n";
+    String quoted =
+        """
+             Status: "2 workers stopped"
+        Jan 02 10:00:00 alice haproxy[17]: Proxy web stopped
+        Jan 02 10:00:01 alice haproxy[17]: Backend db is
+                                           not running
+        """;
+    String oldStart = "Jan 02 10:00:00 alice web[17]: running\n";
+
+    assertEquals(state, StatusText.withoutJournal(state + quoted));
+    assertTrue(StatusText.indicatesStillRunning(new ScriptResult(0, false, state + quoted, "")));
+    assertFalse(StatusText.reportsRunning(new ScriptResult(0, false, oldStart, "")));
+    assertFalse(
+        StatusText.indicatesStillRunning(new ScriptResult(0, false, oldStart + "stopped", "")));
   }
 
   @Test

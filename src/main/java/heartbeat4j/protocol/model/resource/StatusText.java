@@ -25,7 +25,29 @@ public final class StatusText {
   /** The script systemd-resource prints this for an active unit. */
   public static final String CONFIRMED_BY_SYSTEMD = "active according to systemd";
 
+  /** The script systemd-resource prints this while an operator or a package restarts a unit. */
+  public static final String RESTARTED_BY_OTHERS = "being restarted or updated outside the cluster";
+
+  /**
+   * The lines in which {@code systemctl status} quotes the service itself: its status message, and
+   * journal entries with their indented continuations.
+   */
+  private static final Pattern QUOTED_BY_SYSTEMCTL =
+      Pattern.compile(
+          "(?m)^(?: +Status: \".*"
+              + "|[A-Z][a-z]{2} \\d\\d \\d\\d:\\d\\d:\\d\\d \\S+ \\S+:.*(?:\\n {16}.*)*+)\\n?");
+
   private StatusText() {}
+
+  /** Removes what a script has only passed on from the journal, which describes the past. */
+  public static String withoutJournal(String output) {
+    return QUOTED_BY_SYSTEMCTL.matcher(output).replaceAll("");
+  }
+
+  /** Whether the service is known to be unavailable for a while without having failed. */
+  public static boolean reportsRestartByOthers(ScriptResult result) {
+    return result.output().contains(RESTARTED_BY_OTHERS);
+  }
 
   /**
    * Whether the script explicitly reports a running resource, so that no start is needed. An exit
@@ -34,7 +56,7 @@ public final class StatusText {
    */
   public static boolean reportsRunning(ScriptResult result) {
     return (result.timedOut() || !STOPPED_CODES.contains(result.exitCode()))
-        && reportsRunning(result.output());
+        && reportsRunning(withoutJournal(result.output()));
   }
 
   private static boolean reportsRunning(String output) {
@@ -49,7 +71,8 @@ public final class StatusText {
     return result.succeeded() && !reportsStopped(result.output());
   }
 
-  static boolean reportsStopped(String output) {
+  static boolean reportsStopped(String wholeOutput) {
+    String output = withoutJournal(wholeOutput);
     return output.lines().noneMatch(StatusText::reportsRunning)
         && (output.lines().anyMatch(StatusText::lineReportsStopped)
             || DOWN.matcher(output.strip()).matches());
