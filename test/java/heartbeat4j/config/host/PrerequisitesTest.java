@@ -45,11 +45,15 @@ class PrerequisitesTest {
             apache           | apache needs the OCF agent
             OCF::mysql::main | there is no such agent
             OCF::pgsql::main | create /etc/ha.d/conf/OCF/pgsql/main
+            OCF::store::main | run: chmod +x /usr/lib/ocf/resource.d/heartbeat/store
+            Xinetd::ftp      | /usr/lib/ocf/resource.d/heartbeat/Xinetd is not executable
             redis.service    | there is no systemd unit "redis.service"
             """)
   void missingFileIsReportedWithTheTextOfHaCheck(String resource, String expected) {
     host.scripts.add("OCF");
     host.files.put("/usr/lib/ocf/resource.d/heartbeat/pgsql", FileKind.EXECUTABLE);
+    host.files.put("/usr/lib/ocf/resource.d/heartbeat/store", FileKind.PLAIN);
+    host.files.put("/usr/lib/ocf/resource.d/heartbeat/Xinetd", FileKind.PLAIN);
     String line = "secondary httpd " + resource;
 
     List<String> findings = List.copyOf(missing(line).keySet());

@@ -15,7 +15,9 @@ import heartbeat4j.protocol.model.resource.ScriptResult;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -197,6 +199,58 @@ class ResourceScriptsTest {
 
     assertEquals(expected, status("OCF::thing::data", named));
     assertEquals(expected, status("LVM::data", adapted));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "exit 1,FAILED",
+    "exit 7,STOPPED",
+    "exit 9,FAILED",
+    "exit 2,UNKNOWN",
+    "exit 5,UNKNOWN",
+    "exit 6,UNKNOWN",
+    "/missing/program,UNKNOWN",
+    "kill -KILL $$,UNKNOWN"
+  })
+  void periodicOcfMonitorFailsOnlyOnEvidenceAboutTheService(String agent, ResourceStatus expected)
+      throws Exception {
+    Map<String, String> environment = new HashMap<>(environment(installAgent("own", agent)));
+    environment.put("OCF_RESKEY_CRM_meta_interval", "5000");
+    writeParameters("");
+
+    ScriptCall call = script(directory, environment, "OCF", "thing", "data", "status");
+
+    assertEquals(expected, status("OCF::thing::data", call));
+  }
+
+  @Test
+  void ocfAgentThatIsNotExecutableIsNamed() throws Exception {
+    Path root = installAgent("own");
+    Path agent = root.resolve("resource.d/own/thing");
+    Files.setPosixFilePermissions(agent, PosixFilePermissions.fromString("rw-r--r--"));
+    writeParameters("");
+
+    ScriptCall call = script(directory, environment(root), "OCF", "thing", "data", "status");
+
+    assertEquals(ResourceStatus.UNKNOWN, status("OCF::thing::data", call));
+    assertTrue(call.output().contains("is not executable; run: chmod +x " + agent), call.output());
+  }
+
+  /** The script OCF has one, whose failure tells it that the disk is full. */
+  @Test
+  void bundledScriptsNeedNoTemporaryFiles() throws Exception {
+    for (Path folder : List.of(ScriptCall.RESOURCES, Path.of("src/main/scripts"))) {
+      try (Stream<Path> files = Files.list(folder)) {
+        for (Path file : files.toList()) {
+          List<String> uses =
+              Files.readAllLines(file).stream()
+                  .filter(line -> line.matches("[^#]*(<<-?['\"]?[A-Z<]|mktemp|/tmp\\b).*"))
+                  .toList();
+
+          assertEquals(file.endsWith("OCF") ? 1 : 0, uses.size(), file + ": " + uses);
+        }
+      }
+    }
   }
 
   @Test

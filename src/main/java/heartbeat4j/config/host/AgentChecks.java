@@ -53,7 +53,10 @@ public final class AgentChecks {
     String agent = DEFAULT_PROVIDER + "/" + adapter.type();
     if (host.fileKind(agent) != FileKind.EXECUTABLE) {
       findings.add(
-          "%s needs the OCF agent %s; install %s".formatted(adapter.type(), agent, PACKAGE));
+          describeIfNotExecutable(resource, List.of(agent))
+              .orElse(
+                  "%s needs the OCF agent %s; install %s"
+                      .formatted(adapter.type(), agent, PACKAGE)));
     }
     return findings;
   }
@@ -67,14 +70,27 @@ public final class AgentChecks {
     }
     if (findAgent(resource.arguments()).isEmpty()) {
       return Optional.of(
-          "%s: there is no such agent below %s; install %s, or correct the name"
-              .formatted(quotedResource, PROVIDERS, PACKAGE));
+          describeIfNotExecutable(resource, candidates(resource.arguments()))
+              .orElse(
+                  "%s: there is no such agent below %s; install %s, or correct the name"
+                      .formatted(quotedResource, PROVIDERS, PACKAGE)));
     }
     return file.filter(path -> host.fileKind(path) == FileKind.MISSING)
         .map(
             path ->
                 "%s: create %s with lines NAME=value"
                     .formatted(quotedResource, ConfigText.printable(path)));
+  }
+
+  private Optional<String> describeIfNotExecutable(Resource resource, List<String> candidates) {
+    return candidates.stream()
+        .filter(agent -> host.fileKind(agent) == FileKind.PLAIN)
+        .findFirst()
+        .map(ConfigText::printable)
+        .map(
+            agent ->
+                "%s: the agent %s is not executable; run: chmod +x %s"
+                    .formatted(ConfigText.quoted(resource.text()), agent, agent));
   }
 
   /** Empty for any other form than {@code OCF::[provider::]type::instance}. */
@@ -109,15 +125,18 @@ public final class AgentChecks {
   }
 
   private Optional<String> findAgent(List<String> arguments) {
+    return candidates(arguments).stream()
+        .filter(agent -> host.fileKind(agent) == FileKind.EXECUTABLE)
+        .findFirst();
+  }
+
+  private List<String> candidates(List<String> arguments) {
     String type = arguments.get(arguments.size() - 2);
     Stream<String> providers =
         arguments.size() == 3
             ? Stream.of(PROVIDERS + "/" + arguments.getFirst())
             : Stream.concat(Stream.of(DEFAULT_PROVIDER), host.filesIn(PROVIDERS).stream());
-    return providers
-        .map(provider -> provider + "/" + type)
-        .filter(agent -> host.fileKind(agent) == FileKind.EXECUTABLE)
-        .findFirst();
+    return providers.map(provider -> provider + "/" + type).toList();
   }
 
   private void checkParameters(Place place, String agent, String file, String text) {
