@@ -7,9 +7,11 @@ import heartbeat4j.protocol.model.Holdings;
 import heartbeat4j.protocol.model.LinkName;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.policy.AddressLease;
+import heartbeat4j.protocol.model.policy.Check;
 import heartbeat4j.protocol.model.policy.Failback;
 import heartbeat4j.protocol.model.policy.FlapLimit;
 import heartbeat4j.protocol.model.policy.GroupMoves;
+import heartbeat4j.protocol.model.policy.HealthRules;
 import heartbeat4j.protocol.model.policy.StopFailure;
 import heartbeat4j.protocol.model.policy.Tiebreaker;
 import heartbeat4j.protocol.model.policy.Timing;
@@ -18,6 +20,7 @@ import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.model.resource.Verb;
 import heartbeat4j.protocol.model.status.Status;
+import heartbeat4j.protocol.model.step.Event;
 import heartbeat4j.protocol.model.step.Event.OperatorCommand;
 import heartbeat4j.protocol.model.step.HostEvidence;
 import heartbeat4j.protocol.placement.PlacementFactory;
@@ -308,7 +311,14 @@ final class Scenario {
       case "reset" -> submit(words[3], new OperatorCommand.Fence(machine(words[1]).name()));
       case "confirm" ->
           submit(words[1], new OperatorCommand.ConfirmFence(machine(words[2]).name()));
-      case "carrier", "check", "failback_window", "die", "sick", "cure", "clear" ->
+      case "carrier",
+          "check",
+          "replace-checks",
+          "failback_window",
+          "die",
+          "sick",
+          "cure",
+          "clear" ->
           changeHealth(words);
       // reason GROUP on MACHINE: prints that node's explanation of the group's state
       case "reason" -> showReason(new GroupName(words[1]), machine(words[3]));
@@ -425,9 +435,10 @@ final class Scenario {
         boolean back = words[4].equals("back");
         on.input(it -> it.onCarrierChanged(on.moment(), new LinkName(words[1]), back));
       }
-      // check NAME on MACHINE good|bad
-      case "check" ->
-          world().checks().set(machine(words[3]), new CheckName(words[1]), words[4].equals("good"));
+      // check NAME on MACHINE good|bad|missing
+      case "check" -> setCheck(machine(words[3]), new CheckName(words[1]), words[4]);
+      // replace-checks MACHINE: a reload gives all its checks another URL or command
+      case "replace-checks" -> replaceChecks(machine(words[1]));
       // failback_window open|closed
       case "failback_window" -> world().checks().openWindow(words[1].equals("open"));
       // die RESOURCE on MACHINE [always]: it crashes; with "always", after each start too
@@ -439,6 +450,22 @@ final class Scenario {
       case "cure" -> machine(words[1]).scripts().stopCrashing();
       default -> throw new IllegalArgumentException("no such command: " + words[0]);
     }
+  }
+
+  private void setCheck(Machine on, CheckName check, String result) {
+    if (result.equals("missing")) {
+      world().checks().removeProgram(on, check);
+    } else {
+      world().checks().set(on, check, result.equals("good"));
+    }
+  }
+
+  private void replaceChecks(Machine on) {
+    HealthRules rules = world().checks().rules();
+    var replaced =
+        new Event.ChecksReplaced(
+            rules.checks().stream().map(Check::name).toList(), rules.monitors());
+    on.input(it -> it.onChecksReplaced(on.moment(), replaced));
   }
 
   private static Holdings scope(String word) {

@@ -9,7 +9,9 @@ import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupName;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /** The configured health checks and their true state on each machine, fed to the daemons. */
@@ -30,6 +32,7 @@ final class SimulatedChecks {
   private final long interval;
   private final TreeMap<CheckKey, Long> failingSince = new TreeMap<>();
   private final TreeMap<CheckKey, Long> recoveredAt = new TreeMap<>();
+  private final Set<CheckKey> unableToRun = new TreeSet<>();
   private List<Check> interfaces = List.of();
   private boolean started;
   private boolean windowOpen;
@@ -139,6 +142,11 @@ final class SimulatedChecks {
         machine.input(engine -> engine.setInterfaceChecks(machine.moment(), interfaces));
       }
       for (Check check : checks()) {
+        if (unableToRun.contains(new CheckKey(machine.index(), check.name()))) {
+          machine.input(
+              engine -> engine.onCheckNotRun(machine.moment(), check.name(), "exit code 127"));
+          continue;
+        }
         boolean good = isPassing(machine, check.name());
         machine.input(
             engine -> {
@@ -164,7 +172,14 @@ final class SimulatedChecks {
     return !failingSince.containsKey(new CheckKey(machine.index(), check));
   }
 
+  /** Removes the check's program, until the next {@link #set}. */
+  void removeProgram(Machine machine, CheckName check) {
+    world.trace(machine.name(), "CHECK %s has no program".formatted(check));
+    unableToRun.add(new CheckKey(machine.index(), check));
+  }
+
   void set(Machine machine, CheckName check, boolean good) {
+    unableToRun.remove(new CheckKey(machine.index(), check));
     if (good != isPassing(machine, check)) {
       world.trace(machine.name(), "CHECK %s is %s".formatted(check, good ? "good" : "bad"));
       CheckKey key = new CheckKey(machine.index(), check);

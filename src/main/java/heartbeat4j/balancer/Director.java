@@ -117,6 +117,12 @@ public final class Director implements AutoCloseable {
   /** Names the servers whose results are overdue; read on other threads. */
   private volatile Optional<String> staleResultWarning = Optional.empty();
 
+  /** The checks whose last result is unknown. */
+  private final Set<ServerCheck> checksNotRun = new LinkedHashSet<>();
+
+  /** Names their servers; read on other threads. */
+  private volatile Optional<String> notRunWarning = Optional.empty();
+
   /** See {@link #failedServices}; read on other threads. */
   private volatile Map<String, ServiceAddress> failedServices = Map.of();
 
@@ -232,6 +238,7 @@ public final class Director implements AutoCloseable {
       commands.startPendingFallbackCommands(down);
       updateFailedServices(down);
       updateStaleResultWarning(schedule.staleChecks(now));
+      updateNotRunWarning();
     }
     hasUncheckedServers = healthTracker.hasUncheckedServers();
     boolean complete = maintenanceScanned && !hasUncheckedServers;
@@ -287,6 +294,22 @@ public final class Director implements AutoCloseable {
     }
   }
 
+  private void updateNotRunWarning() {
+    checksNotRun.removeIf(check -> healthTracker.serversCheckedBy(Set.of(check)).isEmpty());
+    notRunWarning = describeChecksNotRun(checksNotRun).map(it -> it + "; the log has the cause");
+  }
+
+  private Optional<String> describeChecksNotRun(Set<ServerCheck> checks) {
+    List<Endpoint> servers = healthTracker.serversCheckedBy(checks);
+    String more = servers.size() == 1 ? "" : " and " + (servers.size() - 1) + " more servers";
+    return servers.stream()
+        .findFirst()
+        .map(
+            it ->
+                "the health check of %s%s cannot run, so the last state stays in force"
+                    .formatted(it, more));
+  }
+
   private static String describeStaleResults(List<Endpoint> servers) {
     String more = servers.size() == 1 ? "" : " and " + (servers.size() - 1) + " more servers";
     return "stale health check result for %s%s: none within checkinterval plus the timeout;"
@@ -330,6 +353,16 @@ public final class Director implements AutoCloseable {
   private void onCheckResult(ServerCheck check, CheckResult result) {
     schedule.onCheckFinished(check, result);
     schedule.recordResultTime(now(), check);
+    if (result.isUnknown() && checksNotRun.add(check)) {
+      context
+          .log()
+          .warn(
+              describeChecksNotRun(Set.of(check)).orElse("a health check cannot run")
+                  + ": "
+                  + result.text());
+    } else if (!result.isUnknown()) {
+      checksNotRun.remove(check);
+    }
     publishServiceEvents(healthTracker.onCheckResult(now(), check, result));
   }
 
@@ -580,6 +613,7 @@ public final class Director implements AutoCloseable {
     List<String> problems = new ArrayList<>(dataPlaneWorker.snapshot().status().warnings());
     checkSupervisor.processFailure().ifPresent(problems::add);
     staleResultWarning.ifPresent(problems::add);
+    notRunWarning.ifPresent(problems::add);
     return problems;
   }
 

@@ -23,6 +23,7 @@ import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeUuid;
 import heartbeat4j.protocol.model.Notice;
 import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.step.Event;
 import heartbeat4j.protocol.model.step.LoadedChange;
 import heartbeat4j.protocol.node.InterruptingReload;
 import java.time.Duration;
@@ -216,6 +217,11 @@ final class ConfigReloader {
     components.director().applyConfiguration();
     components.metrics().applyConfiguration();
     engine.reload(context.now(), engineConfig);
+    engine.onChecksReplaced(
+        context.now(),
+        new Event.ChecksReplaced(
+            changed.health().checksReplacedSince(old.health()),
+            changed.health().monitorsReplacedSince(old.health())));
     return ControlAnswer.Ok.of("configuration reloaded");
   }
 }

@@ -11,6 +11,7 @@ import heartbeat4j.daemon.engine.SignedMessageCodec;
 import heartbeat4j.daemon.health.HealthManager;
 import heartbeat4j.daemon.resource.DirectorManager;
 import heartbeat4j.daemon.resource.GroupMarkerFiles;
+import heartbeat4j.daemon.resource.MonitorWarnings;
 import heartbeat4j.daemon.runtime.DaemonContext;
 import heartbeat4j.daemon.runtime.SystemdNotifier;
 import heartbeat4j.daemon.storage.StorageGuard;
@@ -35,6 +36,7 @@ import heartbeat4j.protocol.model.LinkName;
 import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.Notice;
 import heartbeat4j.protocol.model.message.Message;
+import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.status.GroupPlacement;
 import heartbeat4j.protocol.model.status.HelperStatus;
 import heartbeat4j.protocol.model.status.Status;
@@ -69,6 +71,7 @@ final class DaemonComponents implements LinkListener {
   private final GenerationFile generations;
   private final AuxiliaryServices services;
   private final HealthManager health;
+  private final MonitorWarnings monitorWarnings = new MonitorWarnings(Log::write);
   private final KernelLeases leases;
   private final DirectorManager director;
   private final KnownInterfaces interfaces = new KnownInterfaces();
@@ -180,6 +183,10 @@ final class DaemonComponents implements LinkListener {
 
   AuxiliaryServices auxiliaryServices() {
     return services;
+  }
+
+  MonitorWarnings monitorWarnings() {
+    return monitorWarnings;
   }
 
   HealthManager health() {
@@ -402,6 +409,10 @@ final class DaemonComponents implements LinkListener {
     helpers.addAll(metrics.statusRow().stream().toList());
     helpers.addAll(diskCheck.statusRows());
     helpers.addAll(storage.statusRows());
+    helpers.addAll(health.scheduler().statusRows());
+    helpers.addAll(
+        monitorWarnings.statusRows(
+            context.configuration().health(), group -> runsHere(engine, group)));
     DelayedScripts.describe()
         .map(
             it ->
@@ -409,6 +420,12 @@ final class DaemonComponents implements LinkListener {
                     Code.SCRIPTS_NOT_RUN, "script runner", HelperStatus.RETRYING, it))
         .ifPresent(helpers::add);
     return helpers;
+  }
+
+  private boolean runsHere(Engine engine, GroupName group) {
+    return engine.groupPlacements(context.now()).stream()
+        .anyMatch(
+            it -> it.group().equals(group) && it.owners().contains(context.configuration().self()));
   }
 
   private SortedMap<String, Long> ignoredMessageCounts(Engine engine) {

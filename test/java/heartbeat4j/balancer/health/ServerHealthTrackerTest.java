@@ -77,6 +77,20 @@ public class ServerHealthTrackerTest {
   }
 
   @Test
+  void checkThatCannotRunRemovesNoServerAndAdmitsNone() {
+    var failure = new CheckFailure(CheckFailure.Cause.NOT_RUN);
+    var unknown = new CheckResult(false, "no CA file", Duration.ZERO, OptionalInt.empty(), failure);
+    recordResult(0, GOOD);
+
+    for (int i = 0; i < 3; i++) {
+      recordResult(0, unknown);
+      recordResult(1, unknown);
+    }
+
+    assertEquals("11:5", formatWeights().replace(" 12:0", ""));
+  }
+
+  @Test
   void outReasonQuotesNothingFromTheCheckOrTheAgent() {
     DirectorFile one =
         file(

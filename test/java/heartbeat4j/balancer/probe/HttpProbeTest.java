@@ -7,11 +7,13 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** How an HTTP check connects to a name that has several addresses. */
 class HttpProbeTest {
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final InetAddress REFUSING = InetAddress.ofLiteral("127.0.0.2");
   private static final InetAddress LISTENING = InetAddress.ofLiteral("127.0.0.3");
 
@@ -22,10 +24,8 @@ class HttpProbeTest {
       int port = server.getLocalPort();
 
       assertEquals(
-          LISTENING,
-          HttpProbe.connectToAny(sockets, List.of(REFUSING, LISTENING), port).getInetAddress());
-      assertThrows(
-          ConnectException.class, () -> HttpProbe.connectToAny(sockets, List.of(REFUSING), port));
+          LISTENING, sockets.openAny(List.of(REFUSING, LISTENING), port, TIMEOUT).getInetAddress());
+      assertThrows(ConnectException.class, () -> sockets.openAny(List.of(REFUSING), port, TIMEOUT));
     }
   }
 }

@@ -99,6 +99,21 @@ class HealthCheckSchedulerTest {
   }
 
   @Test
+  void aScriptThatCannotRunIsInconclusiveUntilItIsRepaired() throws Exception {
+    Probe.Script probe = script("exit 0", SOON);
+    assertTrue(Path.of(probe.command()).toFile().setExecutable(false, false));
+    configure(watch("web", probe));
+    next();
+    String reason = scheduler.statusRows().getFirst().reason();
+    assertTrue(reason.startsWith("it cannot run: exit code 126"), reason);
+
+    assertTrue(Path.of(probe.command()).toFile().setExecutable(true, false));
+    next(ReportedResult::good);
+
+    assertEquals(List.of(), scheduler.statusRows());
+  }
+
+  @Test
   void aScriptIsRunAtOnceAndAgainAfterItsInterval() throws Exception {
     configure(watch("web", script("[ -e up ] || { echo refused >&2; exit 1; }", SOON)));
     assertEquals(

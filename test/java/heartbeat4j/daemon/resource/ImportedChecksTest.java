@@ -189,8 +189,8 @@ class ImportedChecksTest {
     assertEquals(List.of(5), weightsAfterScript("exit 0"));
     assertEquals(List.of(253), weightsAfterScript("exit 255"));
     assertEquals(List.of(125), weightsAfterScript("echo idle; exit 127"));
-    assertEquals(List.of(), weightsAfterScript(directory + "/missing"));
     assertEquals(List.of(135), weightsAfterScript("echo idle >&2; exit 137"));
+    assertEquals(List.of(135), weightsAfterScript(directory + "/missing"), "it has no result");
     assertEquals(List.of(), weightsAfterScript("kill -9 $$"));
   }
 

@@ -212,6 +212,7 @@ public final class DirectorExplanation {
           "\"%s\" exits with status 0 within %s"
               .formatted(p.command(), Formats.seconds(p.timeout()));
       case ServerCheck.Http p -> describeHttpCheck(p);
+      case ServerCheck.Url _ -> throw new IllegalArgumentException("only ha.cf has URL checks");
       case ServerCheck.Exchange t ->
           "%s on port %d responds within %s%s"
               .formatted(

@@ -83,7 +83,11 @@ public final class ServerHealthTracker {
 
   // --- inputs --------------------------------------------------------------------------------
 
+  /** A check that could not run changes no state; without an earlier result, it has failed. */
   public List<ServiceEvent> onCheckResult(Moment now, ServerCheck check, CheckResult result) {
+    if (result.isUnknown() && (streaks.containsKey(check) || agents.containsKey(check))) {
+      return List.of();
+    }
     if (check instanceof ServerCheck.Agent agent) {
       return onAgentReport(agent, result);
     }

@@ -24,6 +24,10 @@ public record CheckFailure(Cause cause, int code) {
     MISMATCH("unexpected response"),
     HTTP_STATUS("HTTP"),
     DISABLED("turned off in the configuration"),
+    /** The means of the check have failed, such as DNS; the server's state is unknown. */
+    NOT_RUN("health check could not run"),
+    /** A monitor's URL redirects to an HTTPS site that cannot be tested. */
+    ONLY_REDIRECT("only a redirect"),
     OTHER("health check failed");
 
     private final String phrase;

@@ -28,6 +28,11 @@ public record CheckResult(
     this(healthy, text, duration, OptionalInt.empty(), CheckFailure.UNSPECIFIED);
   }
 
+  /** Whether the check could not run, and so says nothing about the server. */
+  public boolean isUnknown() {
+    return !healthy && failure.cause() == CheckFailure.Cause.NOT_RUN;
+  }
+
   /** Returns a server's text as one short line, safe for a terminal, the log and a mail header. */
   public static String sanitize(String text) {
     if (text.length() <= TEXT_CHARS_MAX) {

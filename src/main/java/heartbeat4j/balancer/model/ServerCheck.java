@@ -22,6 +22,7 @@ public sealed interface ServerCheck {
       case Connect c -> c.timeout();
       case Program p -> p.timeout();
       case Http p -> p.timeout();
+      case Url u -> u.timeout();
       case Exchange t -> t.timeout();
       case Agent a -> a.timeout();
       case Alternating a ->
@@ -85,6 +86,9 @@ public sealed interface ServerCheck {
       TlsTrust trust,
       Duration timeout)
       implements ServerCheck {}
+
+  /** The GET request of a monitor in ha.cf. */
+  record Url(String url, Duration timeout) implements ServerCheck {}
 
   /** How an HTTP check connects to the server. */
   enum Scheme {

@@ -29,6 +29,11 @@ import javax.net.ssl.X509ExtendedTrustManager;
  *     availability, not identity
  */
 public record TlsTrust(String name, Optional<String> caFile) {
+  /** SNI and certificates have names without the trailing dot of DNS. */
+  public TlsTrust {
+    name = name.endsWith(".") ? name.substring(0, name.length() - 1) : name;
+  }
+
   public SSLParameters sslParameters() {
     SSLParameters parameters = new SSLParameters();
     if (isHostName()) {

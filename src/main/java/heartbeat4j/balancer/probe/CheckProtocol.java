@@ -98,6 +98,10 @@ final class CheckProtocol {
         writeStrings(out, it.healthyCodes().toString());
         writeStrings(out, it.trust().name(), it.trust().caFile().orElse(""));
       }
+      case ServerCheck.Url it -> {
+        writeHeader(out, 'u', new Endpoint(InetAddress.getLoopbackAddress(), 0), it.timeout());
+        writeStrings(out, it.url());
+      }
       case ServerCheck.Exchange it -> {
         writeHeader(out, 't', it.server(), it.timeout());
         writeStrings(out, it.kind().name());
@@ -157,6 +161,7 @@ final class CheckProtocol {
               StatusCodes.parse(readString(in)).orElseThrow(),
               new TlsTrust(readString(in), readOptionalString(in)),
               timeout);
+      case 'u' -> new ServerCheck.Url(readString(in), timeout);
       case 't' ->
           new ServerCheck.Exchange(
               server,

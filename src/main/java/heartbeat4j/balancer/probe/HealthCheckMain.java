@@ -10,6 +10,7 @@ import java.io.File;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
@@ -44,6 +45,7 @@ public final class HealthCheckMain {
             throw new IllegalArgumentException("only the daemon runs " + line);
           },
           ProbeRunner.THREADS_MAX,
+          InetAddress::getAllByName,
           this::onLinkageError);
 
   private final boolean withCauses;
@@ -58,6 +60,7 @@ public final class HealthCheckMain {
   public static void main(String[] arguments) {
     // Library output must not corrupt the protocol on standard output.
     System.setOut(System.err);
+    LenientTls.install();
     try {
       new HealthCheckMain(List.of(arguments).contains(CheckProtocol.CAUSES_OPTION)).serveRequests();
     } catch (IOException _) {

@@ -4,22 +4,18 @@ import static heartbeat4j.protocol.model.Invariants.check;
 
 import heartbeat4j.balancer.model.CheckFailure;
 import heartbeat4j.balancer.model.CheckFailure.Cause;
-import heartbeat4j.balancer.model.Endpoint;
 import heartbeat4j.balancer.model.FileText;
 import heartbeat4j.balancer.model.ServerCheck.Http;
 import heartbeat4j.balancer.model.ServerCheck.Scheme;
 import heartbeat4j.balancer.probe.ProbeRunner.ProbeOutcome;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.ConnectException;
-import java.net.InetAddress;
 import java.net.Socket;
-import java.net.SocketException;
 import java.net.URI;
+import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.HexFormat;
-import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -59,11 +55,16 @@ final class HttpProbe {
   private static final Pattern ILLEGAL_IN_URI =
       Pattern.compile("[^!-~]+|[\"<>\\\\^`{|}]|%(?!\\p{XDigit}{2})");
 
+  static final ProbeOutcome NO_RESPONSE =
+      ProbeOutcome.failure(Cause.CLOSED, "the server closed the connection without a response");
+
   private final Http httpCheck;
+  private final HostAddresses hosts;
   private final ProbeSockets sockets;
   private final URI initialUri;
 
-  private HttpProbe(Http httpCheck, ProbeSockets sockets) {
+  private HttpProbe(Http httpCheck, HostAddresses hosts, ProbeSockets sockets) {
+    this.hosts = hosts;
     this.httpCheck = httpCheck;
     this.sockets = sockets;
     String scheme = httpCheck.scheme() == Scheme.HTTPS ? "https" : "http";
@@ -71,12 +72,12 @@ final class HttpProbe {
     this.initialUri = toEscapedUri(origin + httpCheck.request());
   }
 
-  static ProbeOutcome run(Http httpCheck, ProbeSockets sockets) throws IOException, HttpException {
+  static ProbeOutcome run(Http httpCheck, HostAddresses hosts, ProbeSockets sockets)
+      throws IOException, HttpException {
     try {
-      return new HttpProbe(httpCheck, sockets).run();
+      return new HttpProbe(httpCheck, hosts, sockets).run();
     } catch (NoHttpResponseException _) {
-      return ProbeOutcome.failure(
-          Cause.CLOSED, "the server closed the connection without a response");
+      return NO_RESPONSE;
     }
   }
 
@@ -102,7 +103,7 @@ final class HttpProbe {
     return ProbeOutcome.failure("more than " + REDIRECTS_MAX + " redirects");
   }
 
-  private static URI toEscapedUri(String url) {
+  static URI toEscapedUri(String url) {
     Matcher parts = URL.matcher(url);
     check(parts.matches(), "%s is not a URL", url);
     String path = percentEncode(parts.group(2)).replace("[", "%5B").replace("]", "%5D");
@@ -131,43 +132,45 @@ final class HttpProbe {
     if (usesProxy(uri)) {
       return factory.open(httpCheck.server());
     }
-    int defaultPort = tls ? 443 : 80;
-    int port = uri.getPort() < 0 ? defaultPort : uri.getPort();
-    return connectToAny(factory, List.of(InetAddress.getAllByName(uri.getHost())), port);
+    return factory.openAny(hosts.resolve(uri.getHost(), sockets), portOf(uri), httpCheck.timeout());
   }
 
-  /** A service may listen on only one address of a name, such as ::1 of localhost. */
-  static Socket connectToAny(ProbeSockets factory, List<InetAddress> addresses, int port)
-      throws IOException {
-    try {
-      return factory.open(new Endpoint(addresses.getFirst(), port));
-    } catch (ConnectException refusal) {
-      for (InetAddress address : addresses.subList(1, addresses.size())) {
-        try {
-          return factory.open(new Endpoint(address, port));
-        } catch (SocketException e) {
-          refusal.addSuppressed(e);
-        }
-      }
-      throw refusal;
-    }
+  static int portOf(URI uri) {
+    int defaultPort = uri.getScheme().equals("https") ? 443 : 80;
+    return uri.getPort() < 0 ? defaultPort : uri.getPort();
   }
 
   private ClassicHttpResponse sendRequest(Socket socket, URI uri)
       throws IOException, HttpException {
     DefaultBHttpClientConnection connection = new DefaultBHttpClientConnection(HTTP_CONFIG);
     connection.bind(socket);
-    BasicClassicHttpRequest request = new BasicClassicHttpRequest(httpCheck.method(), uri);
+    String host = targetsCheckedServer(uri) ? httpCheck.host() : uri.getRawAuthority();
+    BasicClassicHttpRequest request = newRequest(httpCheck.method(), uri, host);
     request.setAbsoluteRequestUri(usesProxy(uri));
-    request.setHeader(
-        HttpHeaders.HOST, targetsCheckedServer(uri) ? httpCheck.host() : uri.getRawAuthority());
+    return execute(request, connection);
+  }
+
+  static BasicClassicHttpRequest newRequest(String method, URI uri, String host) {
+    BasicClassicHttpRequest request = new BasicClassicHttpRequest(method, uri);
+    request.setHeader(HttpHeaders.HOST, host);
     request.setHeader(HttpHeaders.CONNECTION, "close");
     request.setHeader(HttpHeaders.USER_AGENT, "heartbeat4j");
-    if (uri.getUserInfo() != null) {
-      byte[] login = uri.getUserInfo().getBytes(StandardCharsets.UTF_8);
-      request.setHeader(
-          HttpHeaders.AUTHORIZATION, "Basic " + Base64.getEncoder().encodeToString(login));
+    if (uri.getRawUserInfo() != null) {
+      request.setHeader(HttpHeaders.AUTHORIZATION, "Basic " + encodeLogin(uri.getRawUserInfo()));
     }
+    return request;
+  }
+
+  /** RFC 7617 requires the colon also without a password. The bytes need not be UTF-8. */
+  private static String encodeLogin(String userInfo) {
+    String login = userInfo.contains(":") ? userInfo : userInfo + ":";
+    String bytes = URLDecoder.decode(login.replace("+", "%2B"), StandardCharsets.ISO_8859_1);
+    return Base64.getEncoder().encodeToString(bytes.getBytes(StandardCharsets.ISO_8859_1));
+  }
+
+  static ClassicHttpResponse execute(
+      BasicClassicHttpRequest request, DefaultBHttpClientConnection connection)
+      throws IOException, HttpException {
     return new HttpRequestExecutor().execute(request, connection, HttpCoreContext.create());
   }
 
@@ -189,7 +192,7 @@ final class HttpProbe {
     return Optional.of(sameVirtualHost ? from.resolve(pathAndQuery(to)) : to);
   }
 
-  private static String pathAndQuery(URI uri) {
+  static String pathAndQuery(URI uri) {
     String path = uri.getRawPath().isEmpty() ? "/" : uri.getRawPath();
     return uri.getRawQuery() == null ? path : path + "?" + uri.getRawQuery();
   }

@@ -15,9 +15,12 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.ConnectException;
+import java.net.InetAddress;
 import java.net.NoRouteToHostException;
 import java.net.PortUnreachableException;
 import java.net.Socket;
+import java.net.SocketException;
+import java.net.UnknownHostException;
 import java.nio.file.NoSuchFileException;
 import java.time.Duration;
 import java.util.Objects;
@@ -30,6 +33,7 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
@@ -46,6 +50,14 @@ public final class ProbeRunner implements AutoCloseable {
   /** The depth to which an exception's cause chain is searched. */
   private static final int CAUSES_MAX = 20;
 
+  /** The texts of EMFILE, ENFILE, ENOMEM, ENOBUFS and EADDRNOTAVAIL, which this host causes. */
+  private static final Pattern LOCAL_SHORTAGE =
+      Pattern.compile(
+          "Too many open files|Cannot allocate memory|No buffer space available"
+              + "|Cannot assign requested address");
+
+  private final HostAddresses hosts;
+  private final UrlProbe urls;
   private final CachedPool threads;
   private final ScheduledExecutorService timer =
       Threads.scheduler(Threads.factory("check-timeouts"));
@@ -58,7 +70,7 @@ public final class ProbeRunner implements AutoCloseable {
   }
 
   ProbeRunner(ProgramRunner programs, int threadsMax) {
-    this(programs, threadsMax, _ -> {});
+    this(programs, threadsMax, InetAddress::getAllByName, _ -> {});
   }
 
   /**
@@ -66,7 +78,13 @@ public final class ProbeRunner implements AutoCloseable {
    *
    * @param onLinkageError is called before a check fails because a class cannot be loaded
    */
-  ProbeRunner(ProgramRunner programs, int threadsMax, Consumer<LinkageError> onLinkageError) {
+  ProbeRunner(
+      ProgramRunner programs,
+      int threadsMax,
+      HostAddresses.Resolver resolver,
+      Consumer<LinkageError> onLinkageError) {
+    this.hosts = new HostAddresses(resolver);
+    this.urls = new UrlProbe(hosts);
     this.onLinkageError = onLinkageError;
     this.programs = programs;
     this.threads = Threads.cachedPool("check", threadsMax, IDLE_TIMEOUT);
@@ -170,7 +188,12 @@ public final class ProbeRunner implements AutoCloseable {
 
     private synchronized void enforceDeadline() {
       Duration waited = Duration.ofNanos(sockets.budget().waitedNanos());
-      Duration left = check.totalTimeout().plus(waited).minusNanos(System.nanoTime() - start);
+      Duration left =
+          check
+              .totalTimeout()
+              .plus(waited)
+              .plus(sockets.timeoutExtension())
+              .minusNanos(System.nanoTime() - start);
       Duration waitLeft = slotWaitMax.minus(waited);
       if (!left.isPositive()) {
         ProbeOutcome timedOut = sockets.timeoutOutcome();
@@ -183,7 +206,10 @@ public final class ProbeRunner implements AutoCloseable {
           run(check, callback, Durations.multiply(slotWaitMax, 2));
         }
       } else if (!completed.get()) {
-        long millis = Math.max(RETRY_MILLIS, Math.min(left.toMillis(), waitLeft.toMillis()) + 1);
+        // The extension shrinks when a lookup ends early.
+        long untilDue =
+            Math.min(left.minus(sockets.timeoutExtension()).toMillis(), waitLeft.toMillis());
+        long millis = Math.max(RETRY_MILLIS, untilDue + 1);
         deadline =
             Optional.of(timer.schedule(this::enforceDeadline, millis, TimeUnit.MILLISECONDS));
       }
@@ -208,7 +234,7 @@ public final class ProbeRunner implements AutoCloseable {
   private ProbeOutcome handleProbeException(Throwable e) {
     if (e instanceof LinkageError error) {
       onLinkageError.accept(error);
-      return ProbeOutcome.failure("a class cannot be loaded: " + e);
+      return ProbeOutcome.failure(Cause.NOT_RUN, "a class cannot be loaded: " + e);
     }
     if (e instanceof InterruptedException) {
       return ProbeSockets.NO_ANSWER;
@@ -221,6 +247,8 @@ public final class ProbeRunner implements AutoCloseable {
   private static Cause classify(Throwable e) {
     String error = String.valueOf(e.getMessage());
     return switch (e) {
+      case CheckNotRunException _, UnknownHostException _ -> Cause.NOT_RUN;
+      case SocketException _ when LOCAL_SHORTAGE.matcher(error).lookingAt() -> Cause.NOT_RUN;
       case SSLException _ -> Cause.TLS;
       case InterruptedIOException _ -> Cause.TIMEOUT;
       case EOFException _ -> Cause.CLOSED;
@@ -285,7 +313,8 @@ public final class ProbeRunner implements AutoCloseable {
             }
           };
       case ServerCheck.Program program -> _ -> runProgram(program);
-      case ServerCheck.Http httpCheck -> sockets -> HttpProbe.run(httpCheck, sockets);
+      case ServerCheck.Http httpCheck -> sockets -> HttpProbe.run(httpCheck, hosts, sockets);
+      case ServerCheck.Url url -> sockets -> urls.run(url, sockets);
       case ServerCheck.Exchange exchange -> sockets -> ProtocolProbe.run(exchange, sockets);
       case ServerCheck.Agent agent ->
           sockets -> {

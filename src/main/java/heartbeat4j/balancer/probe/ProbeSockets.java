@@ -8,15 +8,22 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketAddress;
 import java.net.SocketException;
+import java.net.SocketTimeoutException;
+import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.atomic.AtomicLong;
 import javax.net.SocketFactory;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLSocket;
 import org.apache.commons.net.DefaultSocketFactory;
@@ -29,6 +36,9 @@ import org.apache.commons.net.SocketClient;
 final class ProbeSockets extends SocketFactory implements AutoCloseable {
   static final ProbeOutcome NO_ANSWER = ProbeOutcome.failure(Cause.TIMEOUT, "no answer");
 
+  /** The part of the timeout after which the next address of a name is tried. */
+  private static final int FIRST_ATTEMPT_DIVISOR = 4;
+
   private final Optional<TlsTrust> trust;
   private final List<Closeable> openSockets;
 
@@ -37,6 +47,7 @@ final class ProbeSockets extends SocketFactory implements AutoCloseable {
 
   private final CheckBudget budget;
   private volatile ProbeOutcome timeoutOutcome = NO_ANSWER;
+  private final AtomicLong extensionNanos = new AtomicLong();
   private boolean closed;
 
   ProbeSockets() {
@@ -68,6 +79,15 @@ final class ProbeSockets extends SocketFactory implements AutoCloseable {
     return root.timeoutOutcome;
   }
 
+  /** Changes the timeout by time that is not the server's; may be negative. */
+  void extendTimeout(Duration time) {
+    root.extensionNanos.addAndGet(time.toNanos());
+  }
+
+  Duration timeoutExtension() {
+    return Duration.ofNanos(root.extensionNanos.get());
+  }
+
   /** A factory for TLS connections that belongs to the same check. */
   ProbeSockets withTls(TlsTrust tlsTrust) {
     return new ProbeSockets(root, tlsTrust);
@@ -89,12 +109,48 @@ final class ProbeSockets extends SocketFactory implements AutoCloseable {
     return socket instanceof SSLSocket tlsSocket ? handshake(tlsSocket) : socket;
   }
 
+  /**
+   * Connects to the first address that accepts: a service may listen on only one address of a name,
+   * such as ::1 of localhost. A silent address gets another turn after the others, twice as long.
+   */
+  Socket openAny(List<InetAddress> addresses, int port, Duration timeout) throws IOException {
+    Queue<InetAddress> remaining = new ArrayDeque<>(addresses);
+    List<SocketException> errors = new ArrayList<>();
+    long turnMillis = Math.max(1, timeout.toMillis() / FIRST_ATTEMPT_DIVISOR / addresses.size());
+    while (!remaining.isEmpty()) {
+      InetSocketAddress server = new InetSocketAddress(remaining.remove(), port);
+      Socket socket = registerForClose(new Metered());
+      try {
+        socket.connect(
+            server, remaining.isEmpty() ? 0 : (int) Math.min(turnMillis, Integer.MAX_VALUE));
+      } catch (SocketTimeoutException _) {
+        remaining.add(server.getAddress());
+        turnMillis *= 2;
+        continue;
+      } catch (SocketException e) {
+        errors.add(e);
+        continue;
+      }
+      return trust.isEmpty() ? socket : handshake(wrapInTls(socket, server));
+    }
+    // A refusal is evidence, whereas the host may just lack the other address family.
+    throw errors.stream()
+        .filter(ConnectException.class::isInstance)
+        .findFirst()
+        .orElse(errors.getFirst());
+  }
+
   private SSLSocket wrapInTls(Socket plain, InetSocketAddress server) throws IOException {
     TlsTrust tlsTrust = trust.orElseThrow();
+    SSLContext context;
+    try {
+      context = tlsTrust.newSslContext();
+    } catch (IOException e) {
+      throw new CheckNotRunException(ProbeRunner.describeFailure(e));
+    }
     SSLSocket socket =
         (SSLSocket)
-            tlsTrust
-                .newSslContext()
+            context
                 .getSocketFactory()
                 .createSocket(plain, server.getHostString(), server.getPort(), true);
     socket.setSSLParameters(tlsTrust.sslParameters());

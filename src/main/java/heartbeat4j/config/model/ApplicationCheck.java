@@ -23,8 +23,7 @@ public sealed interface ApplicationCheck {
       return Monitor.Method.URL;
     }
 
-    /** The value of the Host header. */
-    public String hostAndPort() {
+    private String hostAndPort() {
       return uri.getHost() + (uri.getPort() < 0 ? "" : ":" + uri.getPort());
     }
 

@@ -91,6 +91,28 @@ public record HealthConfig(
         .map(applicationChecks::get);
   }
 
+  /** The checks that keep their name but test something else than before, whatever the times. */
+  public List<CheckName> checksReplacedSince(HealthConfig before) {
+    return watches.stream()
+        .filter(
+            watch ->
+                before.watches.stream()
+                    .anyMatch(
+                        old ->
+                            old.check().name().equals(watch.check().name())
+                                && !old.probe().testsSameAs(watch.probe())))
+        .map(it -> it.check().name())
+        .toList();
+  }
+
+  /** The monitors of which only the URL or command has changed, which the core cannot see. */
+  public List<Monitor> monitorsReplacedSince(HealthConfig before) {
+    return monitors.stream()
+        .filter(before.applicationChecks::containsKey)
+        .filter(it -> !before.applicationChecks.get(it).equals(applicationChecks.get(it)))
+        .toList();
+  }
+
   HealthRules rules() {
     return new HealthRules(
         watches.stream().map(Watch::check).toList(),

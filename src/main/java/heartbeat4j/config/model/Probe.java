@@ -6,6 +6,20 @@ import java.time.Duration;
 
 /** What a local health check tests. */
 public sealed interface Probe {
+  /** Whether the two differ at most in their times. */
+  default boolean testsSameAs(Probe other) {
+    return switch (this) {
+      case Script it ->
+          other instanceof Script that
+              && it.command.equals(that.command)
+              && it.user.equals(that.user);
+      case Interface _ -> equals(other);
+      case Program it ->
+          other instanceof Program that && it.name.equals(that.name) && it.quorum == that.quorum;
+      case File it -> other instanceof File that && it.path.equals(that.path);
+    };
+  }
+
   /**
    * A command that passes with exit code 0. Checks with the same command, user and times share one
    * run.

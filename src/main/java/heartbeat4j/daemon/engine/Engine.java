@@ -285,6 +285,14 @@ public final class Engine implements EventLoop.Driven {
     step(now, new Event.CheckFinished(name, good, detail));
   }
 
+  public void onCheckNotRun(Moment now, CheckName name, String detail) {
+    step(now, new Event.CheckNotRun(name, detail));
+  }
+
+  public void onChecksReplaced(Moment now, Event.ChecksReplaced replaced) {
+    step(now, replaced);
+  }
+
   /** See {@link Event.BuiltInCheck}. */
   public void onBuiltInCheck(Moment now, Event.BuiltInCheck result) {
     step(now, result);

@@ -4,7 +4,9 @@ import heartbeat4j.linux.Descriptors;
 import heartbeat4j.linux.threads.Threads;
 import heartbeat4j.protocol.model.CheckName;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Semaphore;
@@ -70,7 +72,7 @@ final class HealthCheckLoop {
     }
   }
 
-  /** An unexpected exception fails this run without ending the loop. */
+  /** An unexpected exception does not end the loop. */
   private HealthProbe.Result runProbe() throws InterruptedException {
     try {
       HealthProbe.Result result = probe.run();
@@ -81,7 +83,7 @@ final class HealthCheckLoop {
       }
       return result;
     } catch (RuntimeException e) {
-      return new HealthProbe.Result(false, "cannot run the health check: " + e);
+      return HealthProbe.Result.unknown("cannot run the health check: " + e);
     }
   }
 
@@ -110,6 +112,16 @@ final class HealthCheckLoop {
 
   private void reportLastResult(CheckName name) {
     listener.onResult(name, lastResult.get().orElseThrow());
+  }
+
+  /** The checks that share this probe, each with the reason, if its last run had no result. */
+  Map<CheckName, String> unknownResults() {
+    Map<CheckName, String> reasons = new LinkedHashMap<>();
+    lastResult
+        .get()
+        .filter(it -> !it.known())
+        .ifPresent(result -> names.get().forEach(name -> reasons.put(name, result.detail())));
+    return reasons;
   }
 
   boolean runsCheck(CheckName name) {

@@ -4,6 +4,9 @@ import heartbeat4j.config.model.HealthConfig;
 import heartbeat4j.config.model.Probe;
 import heartbeat4j.linux.process.OperatorCommands;
 import heartbeat4j.protocol.model.CheckName;
+import heartbeat4j.protocol.model.status.HelperStatus;
+import heartbeat4j.protocol.model.status.StatusDocument;
+import heartbeat4j.protocol.model.status.StatusProblem.Code;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -110,6 +113,20 @@ public final class HealthCheckScheduler {
         .findFirst()
         .map(HealthCheckLoop::millisUntilNextRun)
         .orElse(OptionalLong.empty());
+  }
+
+  /** One row for each check that could not run. */
+  public List<StatusDocument.Helper> statusRows() {
+    return loops.values().stream()
+        .flatMap(loop -> loop.unknownResults().entrySet().stream())
+        .map(
+            it ->
+                StatusDocument.Helper.failed(
+                    Code.CHECK_INCONCLUSIVE,
+                    "check " + it.getKey(),
+                    HelperStatus.INCONCLUSIVE,
+                    "it cannot run: " + it.getValue()))
+        .toList();
   }
 
   /** Stops all checks and kills their scripts. */

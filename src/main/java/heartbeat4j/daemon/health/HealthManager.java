@@ -18,6 +18,7 @@ import heartbeat4j.linux.netlink.InterfaceState;
 import heartbeat4j.linux.netlink.NetworkEvent;
 import heartbeat4j.linux.process.OperatorCommands;
 import heartbeat4j.linux.threads.Threads;
+import heartbeat4j.protocol.model.CheckName;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.Notice;
 import heartbeat4j.protocol.model.policy.Policy;
@@ -71,13 +72,7 @@ public final class HealthManager implements AutoCloseable {
         new HealthCheckScheduler(
             checkCommands,
             nic -> () -> checkInterfaces(nic),
-            (name, result) ->
-                context
-                    .eventLoop()
-                    .post(
-                        engine ->
-                            engine.onCheckFinished(
-                                context.now(), name, result.healthy(), result.detail())));
+            (name, result) -> context.eventLoop().post(engine -> report(engine, name, result)));
     failbackTimer =
         new FailbackWindowTimer(
             LocalHours::now,
@@ -89,6 +84,14 @@ public final class HealthManager implements AutoCloseable {
     notifier = new NotifyRunner(commands, Log::write, NotifyRunner.STOP_MAX);
     checkCommands.reapedOrphans().forEach(context::logOrphanedScript);
     commands.reapedOrphans().forEach(context::logOrphanedScript);
+  }
+
+  private void report(Engine engine, CheckName name, HealthProbe.Result result) {
+    if (result.known()) {
+      engine.onCheckFinished(context.now(), name, result.healthy(), result.detail());
+    } else {
+      engine.onCheckNotRun(context.now(), name, result.detail());
+    }
   }
 
   /** Blocks the check's thread, because the interface state belongs to the event loop. */

@@ -26,8 +26,17 @@ interface HealthProbe {
    * The result of one run.
    *
    * @param detail a description for operators; may be empty
+   * @param known false if the check could not run, which says nothing about what it tests
    */
-  record Result(boolean healthy, String detail) {}
+  record Result(boolean healthy, String detail, boolean known) {
+    Result(boolean healthy, String detail) {
+      this(healthy, detail, /* known= */ true);
+    }
+
+    static Result unknown(String detail) {
+      return new Result(/* healthy= */ false, detail, /* known= */ false);
+    }
+  }
 
   Result run() throws InterruptedException;
 
@@ -42,7 +51,10 @@ interface HealthProbe {
       if (!failing.getAndSet(!result.succeeded())) {
         result.errorNotices(ScriptText.markArguments(probe.command())).forEach(Log::write);
       }
-      return new Result(result.succeeded(), OperatorCommands.describeResult(result));
+      return new Result(
+          result.succeeded(),
+          OperatorCommands.describeResult(result),
+          !OperatorCommands.couldNotRun(result));
     };
   }
 
@@ -56,7 +68,7 @@ interface HealthProbe {
             ? new Result(true, probe.name() + " is running")
             : new Result(false, describeMissingProcesses(probe, running));
       } catch (IOException e) {
-        return new Result(false, "cannot list processes: " + e.getMessage());
+        return Result.unknown("cannot list processes: " + e.getMessage());
       }
     };
   }

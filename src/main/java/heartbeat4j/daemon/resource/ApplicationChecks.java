@@ -1,10 +1,8 @@
 package heartbeat4j.daemon.resource;
 
+import heartbeat4j.balancer.model.CheckFailure.Cause;
 import heartbeat4j.balancer.model.CheckResult;
-import heartbeat4j.balancer.model.Endpoint;
 import heartbeat4j.balancer.model.ServerCheck;
-import heartbeat4j.balancer.model.StatusCodes;
-import heartbeat4j.balancer.model.TlsTrust;
 import heartbeat4j.balancer.probe.CheckSupervisor;
 import heartbeat4j.balancer.runtime.DirectorLog;
 import heartbeat4j.config.model.ApplicationCheck;
@@ -12,7 +10,6 @@ import heartbeat4j.linux.process.OperatorCommands;
 import heartbeat4j.linux.process.ScriptRunner;
 import heartbeat4j.protocol.model.resource.JobId;
 import heartbeat4j.protocol.model.resource.ScriptResult;
-import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -28,11 +25,7 @@ import java.util.regex.Pattern;
  * Runs the URLs and commands of monitors. Each result is described in its error line, without the
  * check's secrets. Called on the event loop's thread.
  */
-final class ApplicationChecks implements AutoCloseable {
-  /** A redirect passes and is not followed, because it may lead to another host. */
-  private static final StatusCodes HEALTHY_CODES =
-      new StatusCodes(List.of(new StatusCodes.Range(200, 399)));
-
+public final class ApplicationChecks implements AutoCloseable {
   /**
    * How much longer than its timeout a request may take while the health check process starts. The
    * result is then unknown, so that the group's next script need not wait.
@@ -44,6 +37,9 @@ final class ApplicationChecks implements AutoCloseable {
       Pattern.compile("(?:(?<![^\\s])-[A-Za-z])?+([^\\s\"'=:@&?/]{5,})");
 
   private static final Pattern PUBLIC_WORD = Pattern.compile("localhost|https|127\\.0\\.0\\.1");
+
+  /** The output of a URL check that has passed with nothing but a redirect to HTTPS. */
+  private static final String ONLY_REDIRECT = "only a redirect";
 
   private final ScriptRunner runner;
   private final DirectorLog log;
@@ -58,7 +54,7 @@ final class ApplicationChecks implements AutoCloseable {
   /** Created for the first URL. */
   private Optional<CheckSupervisor> supervisor = Optional.empty();
 
-  ApplicationChecks(ScriptRunner runner, DirectorLog log) {
+  public ApplicationChecks(ScriptRunner runner, DirectorLog log) {
     this.runner = runner;
     this.log = log;
   }
@@ -68,7 +64,7 @@ final class ApplicationChecks implements AutoCloseable {
    *
    * @param whenDone called exactly once, on any thread
    */
-  void run(
+  public void run(
       JobId job,
       ApplicationCheck check,
       Map<String, String> environment,
@@ -76,7 +72,8 @@ final class ApplicationChecks implements AutoCloseable {
       Consumer<ScriptResult> whenDone) {
     Consumer<ScriptResult> masking = result -> whenDone.accept(withoutSecrets(result, check));
     switch (check) {
-      case ApplicationCheck.Url url -> request(job, toServerCheck(url, timeout), masking);
+      case ApplicationCheck.Url url ->
+          request(job, new ServerCheck.Url(url.uri().toString(), timeout), masking);
       case ApplicationCheck.Command command ->
           runner.runAsUser(
               job,
@@ -89,29 +86,10 @@ final class ApplicationChecks implements AutoCloseable {
     }
   }
 
-  private static ServerCheck toServerCheck(ApplicationCheck.Url url, Duration timeout) {
-    return new ServerCheck.Http(
-        // The probe takes the server from a request that is a full URL.
-        new Endpoint(InetAddress.getLoopbackAddress(), 0),
-        ServerCheck.Scheme.HTTP,
-        "GET",
-        url.uri().toString(),
-        url.hostAndPort(),
-        Optional.empty(),
-        Optional.empty(),
-        HEALTHY_CODES,
-        new TlsTrust(url.uri().getHost(), Optional.empty()),
-        timeout);
-  }
-
   private void request(JobId job, ServerCheck check, Consumer<ScriptResult> whenDone) {
     CompletableFuture<ScriptResult> answer = new CompletableFuture<>();
     answers.put(job, answer);
-    var _ =
-        submitOnce(check)
-            .thenAccept(
-                it ->
-                    answer.complete(new ScriptResult(it.healthy() ? 0 : 1, false, "", it.text())));
+    var _ = submitOnce(check).thenAccept(it -> answer.complete(toScriptResult(it)));
     var _ =
         answer
             .completeOnTimeout(
@@ -123,6 +101,24 @@ final class ApplicationChecks implements AutoCloseable {
                   answers.remove(job);
                   whenDone.accept(result);
                 });
+  }
+
+  private static ScriptResult toScriptResult(CheckResult result) {
+    if (result.isUnknown()) {
+      return notRun(result.text());
+    }
+    return !result.healthy() && result.failure().cause() == Cause.ONLY_REDIRECT
+        ? new ScriptResult(0, false, ONLY_REDIRECT, result.text())
+        : new ScriptResult(result.healthy() ? 0 : 1, false, "", result.text());
+  }
+
+  /** Why a check that has passed proves little, with the remedy. */
+  public static Optional<String> warningOf(ScriptResult result) {
+    return result.output().equals(ONLY_REDIRECT)
+        ? Optional.of(
+            "it tests only a redirect (%s); give url= the HTTPS address of the site"
+                .formatted(result.errorLine()))
+        : Optional.empty();
   }
 
   private CompletableFuture<CheckResult> submitOnce(ServerCheck check) {
@@ -152,7 +148,11 @@ final class ApplicationChecks implements AutoCloseable {
 
   private static ScriptResult describe(ScriptResult result) {
     String description = OperatorCommands.describeResult(result);
-    return withDescription(result, description.isEmpty() ? "exit code 0" : description);
+    return new ScriptResult(
+        result.exitCode(),
+        result.timedOut(),
+        "",
+        description.isEmpty() ? "exit code 0" : description);
   }
 
   /** A command or a server may repeat a part of the check in its error message. */
@@ -168,11 +168,7 @@ final class ApplicationChecks implements AutoCloseable {
     for (String word : words) {
       description = description.replace(word, "***");
     }
-    return withDescription(result, description);
-  }
-
-  private static ScriptResult withDescription(ScriptResult result, String description) {
-    return new ScriptResult(result.exitCode(), result.timedOut(), "", description);
+    return new ScriptResult(result.exitCode(), result.timedOut(), result.output(), description);
   }
 
   /** Ends the job at once, if it is one of these checks; its result is delivered as usual. */

@@ -39,8 +39,8 @@ record DirectorPrograms(OperatorCommands runner, Supplier<Map<String, String>> e
   }
 
   private static CheckFailure failureOf(ScriptResult result) {
-    if (result.wasNotRun()) {
-      return CheckFailure.UNSPECIFIED;
+    if (OperatorCommands.couldNotRun(result)) {
+      return new CheckFailure(Cause.NOT_RUN);
     }
     return result.timedOut()
         ? new CheckFailure(Cause.TIMEOUT)

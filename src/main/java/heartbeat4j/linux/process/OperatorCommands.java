@@ -2,6 +2,7 @@ package heartbeat4j.linux.process;
 
 import heartbeat4j.protocol.model.ScriptText;
 import heartbeat4j.protocol.model.resource.JobId;
+import heartbeat4j.protocol.model.resource.ResourceStatus;
 import heartbeat4j.protocol.model.resource.ScriptResult;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -117,6 +118,17 @@ public final class OperatorCommands implements AutoCloseable {
       closed = true;
     }
     runner.killAllAndWait();
+  }
+
+  /**
+   * Whether the host could not run the command, or the command or a program that it needs is
+   * missing or not executable. The runner's own refusal to repeat a command that hangs does not
+   * count.
+   */
+  public static boolean couldNotRun(ScriptResult result) {
+    boolean fromCommand = result.errorLine().isEmpty() || ScriptText.isMarked(result.errorLine());
+    return result.wasNotRun()
+        || (fromCommand && ResourceStatus.ofApplicationCheck(result) == ResourceStatus.UNKNOWN);
   }
 
   /**

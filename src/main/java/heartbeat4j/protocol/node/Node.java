@@ -329,6 +329,11 @@ public final class Node implements ClusterView {
       case Event.AddressesBuiltIn(BuiltInAddresses addresses) ->
           resources.setBuiltInAddresses(addresses);
       case Event.CheckFinished checkResult -> condition.checks().recordResult(now, checkResult);
+      case Event.CheckNotRun run -> condition.checks().recordNotRun(now, run);
+      case Event.ChecksReplaced replaced -> {
+        condition.checks().forgetResults(now, replaced.checks());
+        resources.forgetMonitorResults(replaced.monitors());
+      }
       case Event.HostExamined result -> assessment.onHostExamined(result);
       case Event.FailbackWindow(boolean open) -> condition.failbackSchedule().setWindowOpen(open);
       case Event.WatchdogReport report -> condition.selfFence().onWatchdogReport(now, report);

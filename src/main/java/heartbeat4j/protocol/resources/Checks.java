@@ -46,6 +46,10 @@ public final class Checks {
   private static final class CheckState {
     Check check;
     Optional<Boolean> passing = Optional.empty();
+
+    /** Set by a run without a result; cleared by the next result. */
+    boolean notRun;
+
     int streak;
     String detail = "";
     Moment at = Moment.NEVER;
@@ -113,7 +117,10 @@ public final class Checks {
   /** Whether the result confirms the state of its check, which has not begun to change. */
   public boolean isConfirmedBy(Event.CheckFinished result) {
     CheckState state = states.get(result.name());
-    return state != null && state.streak == 0 && state.passing.equals(Optional.of(result.good()));
+    return state != null
+        && !state.notRun
+        && state.streak == 0
+        && state.passing.equals(Optional.of(result.good()));
   }
 
   public List<Check> interfaceChecks() {
@@ -127,6 +134,7 @@ public final class Checks {
       // A reload removed the check while it was running.
       return;
     }
+    state.notRun = false;
     state.detail = result.words();
     state.at = now;
     if (state.passing.equals(Optional.of(result.good()))) {
@@ -142,6 +150,33 @@ public final class Checks {
       state.since = now;
       state.streak = 0;
     }
+  }
+
+  /**
+   * Records a run without a result, which stops and moves nothing. A required check permits no
+   * start then; where that affects no running group, it fails, so that the groups go to other
+   * nodes.
+   */
+  public void recordNotRun(Moment now, Event.CheckNotRun run) {
+    CheckState state = states.get(run.name());
+    if (state == null) {
+      return;
+    }
+    if (!state.notRun) {
+      outbox.logDecision(WARN, "Health check %s cannot run".formatted(run.name()), run.detail());
+    }
+    if (state.check.required() && !resources.mayHoldResourcesOfAny(state.check::appliesTo)) {
+      recordResult(now, new Event.CheckFinished(run.name(), /* good= */ false, run.detail()));
+    }
+    state.notRun = true;
+    state.detail = run.detail();
+    state.at = now;
+  }
+
+  /** Discards the results of checks that now test something else. */
+  public void forgetResults(Moment now, List<CheckName> names) {
+    names.forEach(
+        name -> states.computeIfPresent(name, (_, old) -> new CheckState(old.check, now)));
   }
 
   private void logChange(CheckState state, Event.CheckFinished result, boolean first) {
@@ -178,10 +213,11 @@ public final class Checks {
     return false;
   }
 
-  /** Whether a required check of the group has no result yet. */
+  /** Whether a required check of the group has no result yet, or can no longer confirm a pass. */
   public boolean awaitsRequiredResult(GroupName group) {
     for (CheckState state : states.values()) {
-      if (state.check.required() && state.passing.isEmpty() && state.check.appliesTo(group)) {
+      boolean unconfirmed = state.passing.isEmpty() || (state.notRun && !state.isFailing());
+      if (state.check.required() && unconfirmed && state.check.appliesTo(group)) {
         return true;
       }
     }

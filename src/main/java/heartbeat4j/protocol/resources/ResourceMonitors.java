@@ -71,6 +71,19 @@ final class ResourceMonitors {
     unhealthy = unhealthyReason().isPresent();
   }
 
+  /** Discards the results of these monitors, whose URL or command has changed. */
+  void forgetResults(List<Monitor> changed) {
+    services = services.stream().map(it -> replaceIfChanged(it, changed)).toList();
+    logHealthChange("its failed check was changed");
+  }
+
+  private MonitoredService replaceIfChanged(MonitoredService service, List<Monitor> changed) {
+    return Monitor.ruleFor(group, service.resource(), rules)
+        .filter(rule -> service.checksApplication() && changed.contains(rule))
+        .map(rule -> new MonitoredService(service.index(), service.resource(), rule))
+        .orElse(service);
+  }
+
   /** Schedules a check of each resource that has none scheduled. */
   void scheduleFirstChecks(Moment now) {
     services.forEach(service -> service.scheduleFirstCheck(now));

@@ -5,6 +5,7 @@ import static heartbeat4j.protocol.model.Invariants.check;
 import heartbeat4j.protocol.model.CommandResult;
 import heartbeat4j.protocol.model.Holdings;
 import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.policy.Monitor;
 import heartbeat4j.protocol.model.policy.Policy;
 import heartbeat4j.protocol.model.resource.BuiltInAddresses;
 import heartbeat4j.protocol.model.resource.Group;
@@ -647,6 +648,10 @@ public final class ResourceTable implements LocalResources {
     return runner != null && runner.mayHoldResources();
   }
 
+  boolean mayHoldResourcesOfAny(Predicate<GroupName> groups) {
+    return runners.keySet().stream().filter(groups).anyMatch(this::mayHoldResourcesOf);
+  }
+
   /** A reload or restart has left active resources in it, and this node does not own it yet. */
   public boolean hasInheritedResources(GroupName name) {
     return regrouping.unconfirmedGroups().contains(name);
@@ -749,6 +754,11 @@ public final class ResourceTable implements LocalResources {
 
   Optional<String> monitorFailure(GroupName name) {
     return findRunner(name).flatMap(runner -> runner.monitors().unhealthyReason());
+  }
+
+  /** See {@link ResourceMonitors#forgetResults}. */
+  public void forgetMonitorResults(List<Monitor> changed) {
+    runners.values().forEach(runner -> runner.monitors().forgetResults(changed));
   }
 
   /** Each monitored resource, in the order of haresources. */

@@ -26,6 +26,8 @@ public enum HelperStatus {
 
   /** The host has refused to run a script. */
   RETRYING,
+  /** A health check says nothing about what it should test. */
+  INCONCLUSIVE,
   /** A takeover by this node may fail. */
   AT_RISK,
   /** The configuration on disk is invalid. */

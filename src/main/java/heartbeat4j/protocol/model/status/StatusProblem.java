@@ -118,6 +118,10 @@ public record StatusProblem(
         SubjectType.NODE,
         "%s cannot run scripts",
         "on %s, free processes, file descriptors, memory or space in /run"),
+    CHECK_INCONCLUSIVE(
+        SubjectType.NODE,
+        "a health check on %s would not notice a failure",
+        "repair the check on %s, or correct its line in ha.cf and run\nha apply"),
     DEVICE_IN_USE(
         SubjectType.NODE,
         "the kernel of %s has not released a disk",

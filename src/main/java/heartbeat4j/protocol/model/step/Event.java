@@ -10,6 +10,7 @@ import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.message.Message;
 import heartbeat4j.protocol.model.policy.AddressLease;
 import heartbeat4j.protocol.model.policy.Check;
+import heartbeat4j.protocol.model.policy.Monitor;
 import heartbeat4j.protocol.model.policy.Policy;
 import heartbeat4j.protocol.model.resource.BuiltInAddresses;
 import heartbeat4j.protocol.model.resource.GroupName;
@@ -86,6 +87,12 @@ public sealed interface Event {
    * @param words the details, for operators; may be empty
    */
   record CheckFinished(CheckName name, boolean good, String words) implements Event {}
+
+  /** A health check could not run, for example because its program is missing. */
+  record CheckNotRun(CheckName name, String detail) implements Event {}
+
+  /** A reload has changed what these checks and monitors test, which is not part of the policy. */
+  record ChecksReplaced(List<CheckName> checks, List<Monitor> monitors) implements Event {}
 
   /** The result of a health check that needs no directive, and exists only while it fails. */
   record BuiltInCheck(Check check, boolean good, String reason) implements Event {}
