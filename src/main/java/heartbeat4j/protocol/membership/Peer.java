@@ -97,6 +97,7 @@ public final class Peer {
   private boolean advertisesReception;
   private boolean advertisesFencing;
   private Moment oneWaySince = Moment.NEVER;
+  private Moment acknowledgingLateSince = Moment.NEVER;
   private Moment lastHeartbeatAt;
   private long lastHeartbeatSequence;
   private Moment receivedSince = Moment.NEVER;
@@ -271,6 +272,18 @@ public final class Peer {
   /** Whether it has reported for that long that it receives no heartbeats of this generation. */
   public boolean hasOneWayLinkFor(Moment now, Duration timeout) {
     return !oneWaySince.equals(Moment.NEVER) && now.hasReached(oneWaySince.plus(timeout));
+  }
+
+  /** Records whether its last heartbeat acknowledges one that is older than deadtime. */
+  public void setAcknowledgesLate(boolean late) {
+    acknowledgingLateSince =
+        late ? Moment.earlier(acknowledgingLateSince, lastHeartbeatAt) : Moment.NEVER;
+  }
+
+  /** Whether its heartbeats have kept arriving for that long with such old acknowledgements. */
+  boolean hasAcknowledgedLateFor(Duration duration) {
+    return !acknowledgingLateSince.equals(Moment.NEVER)
+        && lastHeartbeatAt.hasReached(acknowledgingLateSince.plus(duration));
   }
 
   /** Whether it has stopped all resources and announced its shutdown, but is not yet dead. */
@@ -497,6 +510,7 @@ public final class Peer {
     shutdownAnnounced = false;
     departed = false;
     oneWaySince = Moment.NEVER;
+    acknowledgingLateSince = Moment.NEVER;
     lastHeartbeatSequence = 0;
     acknowledgedSequence = 0;
     return first;
@@ -509,6 +523,7 @@ public final class Peer {
     departed = shutdownAnnounced;
     shutdownAnnounced = false;
     oneWaySince = Moment.NEVER;
+    acknowledgingLateSince = Moment.NEVER;
     window.forgetOldGaps(now);
     return announced;
   }

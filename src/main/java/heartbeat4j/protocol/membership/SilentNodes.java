@@ -18,7 +18,10 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Diagnoses missing heartbeats: from a peer whose host is up, or from this node at a peer. */
+/**
+ * Diagnoses heartbeats that are missing, from a peer whose host is up or from this node at a peer,
+ * and heartbeats that arrive too late to be of use.
+ */
 public final class SilentNodes {
   /** How long evidence is valid; the probes repeat every few seconds. */
   private static final Duration EVIDENCE_VALIDITY = Duration.ofSeconds(20);
@@ -34,6 +37,12 @@ public final class SilentNodes {
           + " and the peer logs \"attempted replay attack\", write its curgen to"
           + " /var/lib/heartbeat/hb_generation here (with hbgenmethod time, correct the"
           + " clock) and restart; otherwise packets to it are lost";
+
+  private static final String LATE =
+      "it acknowledges heartbeats later than deadtime, so what it reports may be outdated: check"
+          + " the network for congestion";
+
+  private record Diagnosis(String headline, String cause) {}
 
   private record Seen(String detail, Moment at) {}
 
@@ -75,21 +84,32 @@ public final class SilentNodes {
   /** Logs each diagnosis once for as long as it applies. */
   public void logDiagnoses(Moment now, Collection<Peer> peers, Timing timing) {
     for (Peer peer : peers) {
-      Optional<String> diagnosis = diagnose(now, peer, timing);
+      Optional<Diagnosis> diagnosis = diagnose(now, peer, timing);
       if (diagnosis.isEmpty()) {
         logged.remove(peer.name());
-      } else if (!diagnosis.get().equals(logged.put(peer.name(), diagnosis.get()))) {
-        outbox.logDecision(
-            WARN,
-            peer.isAlive()
-                ? "Node %s receives no heartbeats from this node.".formatted(peer.name())
-                : "No heartbeats are received from node %s.".formatted(peer.name()),
-            diagnosis.get());
+        continue;
+      }
+      String cause = diagnosis.get().cause();
+      if (!cause.equals(logged.put(peer.name(), cause))) {
+        outbox.logDecision(WARN, diagnosis.get().headline(), cause);
       }
     }
   }
 
-  private Optional<String> diagnose(Moment now, Peer peer, Timing timing) {
+  private Optional<Diagnosis> diagnose(Moment now, Peer peer, Timing timing) {
+    if (peer.hasAcknowledgedLateFor(timing.keepaliveIntervals(MISSED_HEARTBEATS_MAX))) {
+      return Optional.of(
+          new Diagnosis("Heartbeats to or from node %s are delayed.".formatted(peer.name()), LATE));
+    }
+    String headline =
+        peer.isAlive()
+            ? "Node %s receives no heartbeats from this node."
+            : "No heartbeats are received from node %s.";
+    return findCauseOfLoss(now, peer, timing)
+        .map(cause -> new Diagnosis(headline.formatted(peer.name()), cause));
+  }
+
+  private Optional<String> findCauseOfLoss(Moment now, Peer peer, Timing timing) {
     Duration timeout = timing.keepaliveIntervals(MISSED_HEARTBEATS_MAX);
     if (rollback.suspectsRollback(now, peer, timing)) {
       return Optional.of(IGNORES);

@@ -312,6 +312,9 @@ public final class PeerOwnershipState implements OnlyPeer {
         .ifPresentOrElse(
             it -> votes.record(report.entries(), it, transmitter.heartbeatSentAt(it)),
             votes::onUnacknowledgedReport);
+    peer.setAcknowledgesLate(
+        acknowledgesUs
+            && peer.lastHeartbeatAt().hasReached(votes.acknowledgedAt().plus(peer.deadtime())));
     return changedGroups;
   }
 
