@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.linux.BootClock;
 import heartbeat4j.linux.netlink.InterfaceAddress;
+import heartbeat4j.linux.netlink.InterfaceState;
 import heartbeat4j.linux.netlink.Lifetime;
+import heartbeat4j.linux.netlink.Route;
 import heartbeat4j.protocol.model.resource.Resource;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -84,7 +86,7 @@ class AddressInterfaceLookupIT extends ScriptNetwork {
     ip("-n", namespace, "-6", "route", "add", "2001:db8:9::/64", "dev", "eth1");
     Resource resource = Resource.parse(text);
     AddressResource address = AddressResource.of(resource).orElseThrow();
-    InterfaceSelector expected = inNetwork(address.address(), network -> placeOf(address, network));
+    InterfaceSelector expected = inNetwork(address, network -> placeOf(address, network));
 
     List<String> arguments = new ArrayList<>(resource.arguments());
     arguments.add("start");
@@ -92,11 +94,58 @@ class AddressInterfaceLookupIT extends ScriptNetwork {
 
     assertEquals(0, call.exitCode(), call.output());
     List<InterfaceAddress> assigned =
-        inNetwork(address.address(), network -> network.findAssignedEntries(address));
+        inNetwork(address, network -> network.findAssignedEntries(address));
     assertEquals(1, assigned.size(), assigned.toString());
     assertEquals(
         expected,
         new InterfaceSelector.Found(assigned.getFirst().index(), assigned.getFirst().prefix()));
+  }
+
+  /** A list of all routes would also return the one through the gateway. */
+  @ParameterizedTest
+  @CsvSource({"198.51.100.10, 24", "IPv6addr::2001:db8::10, 64", "IPv6addr::2001:db8::10/eth0, 64"})
+  void aDirectlyConnectedSubnetIsFoundWithoutListingTheRoutes(String text, int prefix)
+      throws Exception {
+    ip("-n", namespace, "route", "add", "default", "via", "192.0.2.1");
+    AddressResource address = AddressResource.of(Resource.parse(text)).orElseThrow();
+
+    List<Route> routes = inNetwork(address, NetworkSnapshot::routes);
+
+    assertEquals(List.of(prefix), routes.stream().map(Route::prefix).toList());
+  }
+
+  @Test
+  void aRoutingRuleDoesNotChangeTheInterface() throws Exception {
+    ip("-n", namespace, "route", "add", "198.51.100.0/25", "dev", "eth1", "table", "7");
+    ip("-n", namespace, "rule", "add", "lookup", "7");
+    AddressResource address = AddressResource.of(Resource.parse("198.51.100.10")).orElseThrow();
+    int eth0 = inNetwork(address, network -> indexOf("eth0", network));
+
+    assertEquals(
+        new InterfaceSelector.Found(eth0, 24),
+        inNetwork(address, network -> placeOf(address, network)));
+  }
+
+  @Test
+  void theScriptFindsASubnetThatTheListOfRoutesOmits() throws Exception {
+    String omitting =
+        """
+        case "$*" in
+            *"route show"*) echo "default via fe80::1 dev eth1" ;;
+            *) PATH=${PATH#*:} exec ip "$@" ;;
+        esac
+        """;
+    environment = new TreeMap<>(ScriptCall.installStub(directory, "ip", omitting));
+    environment.put("HA_ADDRESS_ANNOUNCE", "no");
+
+    ScriptCall call = script("IPv6addr", "2001:db8::10", "start");
+
+    assertEquals(0, call.exitCode(), call.output());
+    assertTrue(listAddresses("-6").matches("(?s).*eth0 +inet6 2001:db8::10/64.*"));
+  }
+
+  private static int indexOf(String name, NetworkSnapshot network) {
+    return InterfaceState.findByName(name, network.interfaces()).orElseThrow().index();
   }
 
   private static InterfaceSelector placeOf(AddressResource address, NetworkSnapshot network) {
@@ -123,8 +172,7 @@ class AddressInterfaceLookupIT extends ScriptNetwork {
     assertEquals(0, call.exitCode(), call.output());
     AddressResource address =
         AddressResource.of(Resource.parse(script + "::" + argument)).orElseThrow();
-    List<InterfaceAddress> assigned =
-        inNetwork(address.address(), view -> view.findAssignedEntries(address));
+    List<InterfaceAddress> assigned = inNetwork(address, view -> view.findAssignedEntries(address));
     Lifetime lifetime = assigned.getFirst().lifetime();
     assertTrue(800 < lifetime.validSeconds(), lifetime.toString());
     assertTrue(lifetime.validSeconds() <= 1000, lifetime.toString());
@@ -162,7 +210,7 @@ class AddressInterfaceLookupIT extends ScriptNetwork {
     AddressResource address =
         AddressResource.of(Resource.parse("IPv6addr::2001:db8::10/64/eth0")).orElseThrow();
     InterfaceAddress assigned =
-        inNetwork(address.address(), view -> view.findAssignedEntries(address)).getFirst();
+        inNetwork(address, view -> view.findAssignedEntries(address)).getFirst();
     assertEquals(expires, !assigned.isPermanent());
     assertEquals(0, assigned.withLifetime(Lifetime.ofSeconds(5)).lifetime().preferredSeconds());
     List<String> source = List.of("ip", "-n", namespace, "-6", "route", "get", "2001:db8::99");

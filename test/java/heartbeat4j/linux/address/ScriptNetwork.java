@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import heartbeat4j.linux.Libc;
 import heartbeat4j.linux.NetworkNamespace;
 import heartbeat4j.linux.netlink.Netlink;
-import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,7 +59,8 @@ abstract class ScriptNetwork {
   }
 
   /** Queries a snapshot of the namespace that includes the routes to the destination. */
-  <T> T inNetwork(InetAddress destination, Function<NetworkSnapshot, T> query) throws Exception {
+  <T> T inNetwork(AddressResource destination, Function<NetworkSnapshot, T> query)
+      throws Exception {
     return inNetwork(
         netlink -> {
           NetworkSnapshot view = NetworkSnapshot.read(netlink);

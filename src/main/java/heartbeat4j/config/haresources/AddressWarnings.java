@@ -78,6 +78,8 @@ final class AddressWarnings {
     checkIsHostAddress(parsed.get(), ConfigText.quoted(text));
     checkInterface(place, argument, text);
     checkDuplicate(parsed.get());
+    host.findAddressFilter(resource)
+        .ifPresent(filter -> place.warn("%s: %s", ConfigText.quoted(text), filter));
   }
 
   /** Reports a missing script, which may be a mistyped address or address script. */

@@ -2,6 +2,7 @@ package heartbeat4j.config.model;
 
 import static heartbeat4j.protocol.model.Invariants.check;
 
+import heartbeat4j.protocol.model.resource.Resource;
 import java.net.Inet4Address;
 import java.net.Inet6Address;
 import java.net.InetAddress;
@@ -106,6 +107,11 @@ public interface HostFacts {
   /** Those of the addresses to which this host has no route; empty if that is unknown. */
   default List<InetAddress> unroutableAddresses(List<InetAddress> addresses) {
     return List.of();
+  }
+
+  /** Cause and fix if this host would drop the packets that clients send to the virtual IP. */
+  default Optional<String> findAddressFilter(Resource virtualIp) {
+    return Optional.empty();
   }
 
   /** The absolute paths of a directory's entries; empty if there is no such directory. */

@@ -6,11 +6,14 @@ import heartbeat4j.config.model.HostAddress;
 import heartbeat4j.config.model.HostFacts;
 import heartbeat4j.linux.ByteText;
 import heartbeat4j.linux.UnixUser;
+import heartbeat4j.linux.address.AddressResource;
 import heartbeat4j.linux.address.AddressScripts;
 import heartbeat4j.linux.address.NetworkSnapshot;
+import heartbeat4j.linux.address.ReversePathFilter;
 import heartbeat4j.linux.netlink.InterfaceAddress;
 import heartbeat4j.linux.netlink.InterfaceState;
 import heartbeat4j.linux.netlink.Netlink;
+import heartbeat4j.protocol.model.resource.Resource;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.Inet4Address;
@@ -352,9 +355,22 @@ public final class LocalHostFacts implements HostFacts {
       var routes = netlink.listRoutesTo(addresses).orThrow();
       return addresses.stream()
           .filter(address -> routes.stream().noneMatch(route -> route.covers(address)))
+          .filter(address -> netlink.findRoute(address, OptionalInt.empty()).isEmpty())
           .toList();
     } catch (IOException _) {
       return List.of();
+    }
+  }
+
+  @Override
+  public Optional<String> findAddressFilter(Resource virtualIp) {
+    Optional<AddressResource> address = AddressResource.of(virtualIp);
+    try {
+      return address.isPresent() && isValidatingOwnNode()
+          ? ReversePathFilter.findObstacle(address.get())
+          : Optional.empty();
+    } catch (IOException _) {
+      return Optional.empty();
     }
   }
 

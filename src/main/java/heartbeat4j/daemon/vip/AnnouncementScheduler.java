@@ -8,6 +8,7 @@ import heartbeat4j.linux.address.Announcer;
 import heartbeat4j.linux.address.ConflictSearch;
 import heartbeat4j.linux.address.HostAddresses;
 import heartbeat4j.linux.address.NeighbourCheck;
+import heartbeat4j.linux.address.NeighbourSurvey;
 import heartbeat4j.linux.address.NetworkSnapshot;
 import heartbeat4j.linux.netlink.AddressChange;
 import heartbeat4j.linux.netlink.AddressText;
@@ -47,17 +48,11 @@ import java.util.stream.Collectors;
  * that neighbours follow; runs on its own thread.
  */
 final class AnnouncementScheduler implements AutoCloseable {
-  /** How long to wait for a neighbour's reply. */
-  private static final Duration NEIGHBOUR_TIMEOUT = Duration.ofMillis(200);
-
   /** How long to wait for a conflicting host's reply. */
   private static final Duration CONFLICT_TIMEOUT = Duration.ofMillis(150);
 
   /** Announcements due within this time join the current round and share its netlink query. */
   private static final Duration BATCH_WINDOW = Duration.ofMillis(20);
-
-  /** Neighbours checked per address, starting with the gateway. */
-  private static final int NEIGHBOURS_MAX = 8;
 
   /** Addresses whose neighbours are checked in parallel; the others queue. */
   private static final int CHECK_THREADS_MAX = 4;
@@ -414,21 +409,8 @@ final class AnnouncementScheduler implements AutoCloseable {
       InterfaceAddress entry,
       InterfaceState iface,
       boolean probeConflict) {
-    Map<InetAddress, NeighbourCheck.Answer> answers = new LinkedHashMap<>();
-    Collection<InetAddress> knownHosts =
-        network.isOnLoopback(entry) ? List.of() : inputs.knownHosts().get();
-    withRoutesIfReadable(network, entry).onLinkNeighbours(entry, knownHosts).stream()
-        .limit(NEIGHBOURS_MAX)
-        .forEach(
-            neighbour ->
-                answers.put(
-                    neighbour,
-                    NeighbourCheck.verify(
-                        iface,
-                        entry.address(),
-                        network.otherSourceAddress(entry, neighbour),
-                        neighbour,
-                        NEIGHBOUR_TIMEOUT)));
+    Map<InetAddress, NeighbourCheck.Answer> answers =
+        NeighbourSurvey.run(network, iface, entry, inputs.knownHosts().get());
     Moment now = inputs.clock().get();
     Optional<AddressProbe.Answer> conflict =
         probeConflict
@@ -443,16 +425,6 @@ final class AnnouncementScheduler implements AutoCloseable {
             publishStatus(addressKey(address.resource()), address);
           }
         });
-  }
-
-  /** If the routes cannot be read, no gateway is checked. */
-  private static NetworkSnapshot withRoutesIfReadable(
-      NetworkSnapshot network, InterfaceAddress entry) {
-    try (Netlink netlink = Netlink.open()) {
-      return network.withRoutes(netlink, List.of(entry.address()));
-    } catch (IOException _) {
-      return network;
-    }
   }
 
   private void recordConflict(

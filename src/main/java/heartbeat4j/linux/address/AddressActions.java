@@ -3,7 +3,6 @@ package heartbeat4j.linux.address;
 import heartbeat4j.linux.BootClock;
 import heartbeat4j.linux.Outcome;
 import heartbeat4j.linux.netlink.AddressChange;
-import heartbeat4j.linux.netlink.AddressMessage;
 import heartbeat4j.linux.netlink.InterfaceAddress;
 import heartbeat4j.linux.netlink.InterfaceState;
 import heartbeat4j.linux.netlink.Lifetime;
@@ -102,14 +101,13 @@ public final class AddressActions {
 
   /** Executes the tasks against one network snapshot and returns their results in order. */
   public static List<Answer> execute(Netlink netlink, List<Task> tasks) throws IOException {
-    List<InetAddress> starting =
+    List<AddressResource> starting =
         tasks.stream()
             .filter(task -> task.verb() == Verb.START)
-            .filter(task -> needsRoutes(task.address()))
-            .map(task -> task.address().address())
+            .map(Task::address)
+            .filter(AddressActions::needsRoutes)
             .toList();
-    NetworkSnapshot network = NetworkSnapshot.read(netlink);
-    NetworkSnapshot known = starting.isEmpty() ? network : network.withRoutes(netlink, starting);
+    NetworkSnapshot known = NetworkSnapshot.read(netlink).withRoutes(netlink, starting);
     AddressActions actions =
         new AddressActions(netlink, known.interfaces(), known.addresses(), known.routes());
     return tasks.stream().map(actions::execute).toList();
@@ -194,7 +192,7 @@ public final class AddressActions {
           Optional.of(
               bare.prefix() >= NO_BROADCAST_FROM
                   ? labelled
-                  : labelled.withBroadcast(subnetBoundary(bare, !broadcast.equals("-"))));
+                  : labelled.withBroadcast(bare.subnetBoundary(!broadcast.equals("-"))));
       default -> parseIpv4(broadcast).map(labelled::withBroadcast);
     };
   }
@@ -203,17 +201,6 @@ public final class AddressActions {
   private static InterfaceAddress withDefaultScope(InterfaceAddress bare) {
     boolean loopback = (bare.address().getAddress()[0] & 0xff) == LOOPBACK_NETWORK;
     return loopback ? bare.withScope(HOST_SCOPE) : bare;
-  }
-
-  /** Returns the last or the first address of the subnet. */
-  private static InetAddress subnetBoundary(InterfaceAddress entry, boolean last) {
-    byte[] bytes = entry.address().getAddress();
-    for (int bit = entry.prefix(); bit < BITS_V4; bit++) {
-      int mask = 0x80 >> (bit % Byte.SIZE);
-      int at = bit / Byte.SIZE;
-      bytes[at] = (byte) (last ? bytes[at] | mask : bytes[at] & ~mask);
-    }
-    return AddressMessage.toInetAddress(bytes);
   }
 
   private static Optional<InetAddress> parseIpv4(String text) {

@@ -23,8 +23,7 @@ public final class AddressInterfaceLookup {
     Map<AddressResource, Integer> interfaceIndexes = new LinkedHashMap<>();
     try (Netlink netlink = Netlink.open()) {
       List<InterfaceState> interfaces = netlink.listInterfaces().orThrow();
-      List<Route> routes =
-          netlink.listRoutesTo(resources.stream().map(AddressResource::address).toList()).orThrow();
+      List<Route> routes = RouteLookup.find(netlink, interfaces, resources);
       for (AddressResource resource : resources) {
         if (resource.selectInterface(interfaces, routes) instanceof InterfaceSelector.Found found) {
           interfaceIndexes.put(resource, found.index());

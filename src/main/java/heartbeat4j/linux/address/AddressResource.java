@@ -146,18 +146,14 @@ public record AddressResource(
 
   /** Selects the interface and prefix length that the script would use. */
   public InterfaceSelector selectInterface(List<InterfaceState> interfaces, List<Route> routes) {
-    Optional<InterfaceState> iface =
-        interfaceName
-            .flatMap(name -> InterfaceState.findByName(name, interfaces))
-            .map(named -> named.topmostMasterOrSelf(interfaces));
-    if (interfaceName.isPresent() && iface.isEmpty()) {
+    OptionalInt index = namedInterfaceIndex(interfaces);
+    if (interfaceName.isPresent() && index.isEmpty()) {
       return new InterfaceSelector.Unknown();
     }
-    OptionalInt index = iface.stream().mapToInt(InterfaceState::index).findFirst();
     List<Integer> loopback =
         interfaces.stream().filter(InterfaceState::loopback).map(i -> i.index()).toList();
     List<Route> usable =
-        routes.stream().filter(r -> iface.isPresent() || !loopback.contains(r.index())).toList();
+        routes.stream().filter(r -> index.isPresent() || !loopback.contains(r.index())).toList();
     InterfaceSelector routed = InterfaceSelector.find(address, index, prefix, usable);
     // A new port keeps its routes until its addresses are removed.
     for (InterfaceState port : interfaces) {
@@ -166,6 +162,13 @@ public record AddressResource(
       }
     }
     return routed;
+  }
+
+  /** The interface that haresources names, or its bridge or bond; empty if there is none. */
+  OptionalInt namedInterfaceIndex(List<InterfaceState> interfaces) {
+    return interfaceName.flatMap(name -> InterfaceState.findByName(name, interfaces)).stream()
+        .mapToInt(named -> named.topmostMasterOrSelf(interfaces).index())
+        .findFirst();
   }
 
   /** Explains why {@link #selectInterface} found no interface. */

@@ -49,9 +49,13 @@ public record AddressScripts(Optional<Path> bundled) {
           "IPaddr2", "aa387bc2ed55d31dd0a5073bc977b66366b9a057e630301161ae7420f2d20a8c",
           "IPv6addr", "a6a90c1a1cc044dee269f8e6acca33e6796e27db2706a41ad61c7f2febd454d0");
 
-  /** The fingerprint of the functions of release e0c9c8b8; a copy of them is unmodified too. */
-  private static final String FORMER_FUNCTIONS =
-      "1876c6af7f3ee0ed289c3baf304c82c8f8b9876ef1ef206c724480515e0a0696";
+  /** Fingerprints of files of release e0c9c8b8 that have changed since; they are unmodified too. */
+  private static final Map<String, String> FORMER =
+      Map.of(
+          FUNCTIONS,
+          "1876c6af7f3ee0ed289c3baf304c82c8f8b9876ef1ef206c724480515e0a0696",
+          "IPv6addr",
+          "c05443d83e73e48e450aaa6f6b6ff40679c7d99d7337171eca4012d9f2973cec");
 
   private static final Map<String, String> SHIPPED =
       Stream.concat(SUPERSEDED.keySet().stream(), Stream.of(FUNCTIONS))
@@ -110,21 +114,17 @@ public record AddressScripts(Optional<Path> bundled) {
     if (ScriptFingerprint.of(script).fingerprint().equals(SELF_CONTAINED.get(name))) {
       return true;
     }
-    return matchesBundledFingerprint(script, name)
+    return isBundledOrFormer(script, name)
         && (name.equals("IPaddr")
             || sourcedFunctionsFile(script)
-                .filter(AddressScripts::isUnmodifiedFunctionsFile)
+                .filter(file -> isBundledOrFormer(file, FUNCTIONS))
                 .isPresent());
   }
 
-  private static boolean isUnmodifiedFunctionsFile(Path file) {
-    return matchesBundledFingerprint(file, FUNCTIONS)
-        || ScriptFingerprint.of(file).fingerprint().equals(FORMER_FUNCTIONS);
-  }
-
-  private static boolean matchesBundledFingerprint(Path file, String name) {
-    String shipped = SHIPPED.getOrDefault(name, "");
-    return !shipped.isEmpty() && shipped.equals(ScriptFingerprint.of(file).fingerprint());
+  private static boolean isBundledOrFormer(Path file, String name) {
+    String fingerprint = ScriptFingerprint.of(file).fingerprint();
+    return !fingerprint.isEmpty()
+        && (fingerprint.equals(SHIPPED.get(name)) || fingerprint.equals(FORMER.get(name)));
   }
 
   /** Finds the file that a bundled script sources, in the same order as the script does. */

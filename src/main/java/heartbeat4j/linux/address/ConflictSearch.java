@@ -95,12 +95,11 @@ public final class ConflictSearch {
   private static NetworkSnapshot readNetwork(Netlink netlink, Collection<AddressResource> resources)
       throws IOException {
     NetworkSnapshot network = NetworkSnapshot.read(netlink);
-    List<InetAddress> needingRoutes =
+    List<AddressResource> needingRoutes =
         resources.stream()
             .filter(it -> it.prefix().isEmpty() || it.interfaceName().isEmpty())
-            .map(AddressResource::address)
             .toList();
-    return needingRoutes.isEmpty() ? network : network.withRoutes(netlink, needingRoutes);
+    return network.withRoutes(netlink, needingRoutes);
   }
 
   /** Probes whether another host also uses an address that this host holds. */
@@ -231,8 +230,7 @@ public final class ConflictSearch {
     Set<String> macs = new TreeSet<>();
     try (Netlink netlink = Netlink.open()) {
       List<InterfaceState> interfaces = netlink.listInterfaces().orThrow();
-      List<InetAddress> addresses = resources.stream().map(r -> r.address()).toList();
-      List<Route> routes = netlink.listRoutesTo(addresses).orThrow();
+      List<Route> routes = RouteLookup.find(netlink, interfaces, resources);
       for (AddressResource resource : resources) {
         if (resource.selectInterface(interfaces, routes) instanceof InterfaceSelector.Found found) {
           interfaces.stream()

@@ -24,10 +24,17 @@ public record NetworkSnapshot(
         netlink.listInterfaces().orThrow(), netlink.listAddresses().orThrow(), List.of());
   }
 
-  /** Adds the routes to these addresses, and one route for each gateway. */
-  public NetworkSnapshot withRoutes(Netlink netlink, Collection<InetAddress> destinations)
+  /** Adds the routes that select the interfaces of these virtual IPs. */
+  public NetworkSnapshot withRoutes(Netlink netlink, Collection<AddressResource> resources)
       throws IOException {
-    return new NetworkSnapshot(interfaces, addresses, netlink.listRoutesTo(destinations).orThrow());
+    return new NetworkSnapshot(
+        interfaces, addresses, RouteLookup.find(netlink, interfaces, resources));
+  }
+
+  /** Adds the routes to an address, and one route for each gateway. */
+  public NetworkSnapshot withGateways(Netlink netlink, InetAddress address) throws IOException {
+    return new NetworkSnapshot(
+        interfaces, addresses, netlink.listRoutesTo(List.of(address)).orThrow());
   }
 
   /** Returns the entries for a resource's address. */
@@ -68,7 +75,19 @@ public record NetworkSnapshot(
     return neighbours;
   }
 
-  private boolean isLocal(InetAddress address) {
+  /**
+   * Returns whether the neighbour must deliver packets for the address on this link. A host whose
+   * subnet does not contain the address may send them to a router, or have no route to it.
+   */
+  public boolean deliversDirectly(InetAddress neighbour, InterfaceAddress entry) {
+    return routes.stream().anyMatch(route -> route.gateway().equals(Optional.of(neighbour)))
+        || addresses.stream()
+            .filter(own -> own.index() == entry.index())
+            .anyMatch(
+                own -> subnetContains(own, neighbour) && subnetContains(own, entry.address()));
+  }
+
+  boolean isLocal(InetAddress address) {
     return addresses.stream().anyMatch(a -> a.address().equals(address));
   }
 

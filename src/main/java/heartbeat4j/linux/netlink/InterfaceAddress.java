@@ -161,6 +161,17 @@ public record InterfaceAddress(
         && new Route(address, prefix, index).covers(other.address);
   }
 
+  /** Returns the last or the first address of the subnet. */
+  public InetAddress subnetBoundary(boolean last) {
+    byte[] bytes = address.getAddress();
+    for (int bit = prefix; bit < bytes.length * Byte.SIZE; bit++) {
+      int mask = 0x80 >> (bit % Byte.SIZE);
+      int at = bit / Byte.SIZE;
+      bytes[at] = (byte) (last ? bytes[at] | mask : bytes[at] & ~mask);
+    }
+    return AddressMessage.toInetAddress(bytes);
+  }
+
   /** Compares everything except the remaining lifetime. */
   boolean equalsIgnoringLifetime(InterfaceAddress other) {
     return lifetime.isForever() == other.lifetime.isForever()

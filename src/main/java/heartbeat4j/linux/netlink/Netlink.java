@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -66,11 +67,33 @@ public final class Netlink implements AutoCloseable {
 
   /**
    * Returns the main table's routes to these addresses and one route for each gateway, however
-   * large the table is.
+   * large the table is. While IPv6 routes change, the kernel may omit others without saying so.
    */
   public NetlinkAnswer<List<Route>> listRoutesTo(Collection<InetAddress> destinations) {
     return requestDump(
         RouteMessage.dumpRequest(), () -> new RouteFilter(destinations)::decodeIfRelevant);
+  }
+
+  /**
+   * Returns the route that the kernel uses for an address.
+   *
+   * @param index restricts the routes to those of one interface
+   * @return empty unless that is a unicast route in the main table
+   */
+  public Optional<Route> findRoute(InetAddress destination, OptionalInt index) {
+    return requestOne(RouteMessage.lookupRequest(destination, index), RouteMessage::decode);
+  }
+
+  /** Returns the index of the interface on which a packet from a local address would leave. */
+  public Optional<Integer> findOutgoingInterface(InetAddress destination, InetAddress source) {
+    return requestOne(
+        RouteMessage.lookupRequest(destination, source), RouteMessage::decodeInterface);
+  }
+
+  /** Returns whether an IPv4 routing rule selects packets by their source address. */
+  public NetlinkAnswer<Boolean> hasSourceRoutingRule() {
+    return requestDump(RouteMessage.ruleDumpRequest(), () -> RouteMessage::decodeSourcePrefix)
+        .map(rules -> !rules.isEmpty());
   }
 
   NetlinkAnswer<List<StaticRoute>> listStaticRoutes() {
@@ -213,6 +236,15 @@ public final class Netlink implements AutoCloseable {
     return sendAndReadReplies(
             request.withFlagsAndSequence(NetlinkMessage.ACKNOWLEDGE, 0), _ -> Optional.empty())
         .answer();
+  }
+
+  /** The kernel reports a missing object as an error. */
+  private <T> Optional<T> requestOne(
+      NetlinkMessage request, Function<NetlinkMessage, Optional<T>> decoder) {
+    return sendAndReadReplies(request, decoder).answer()
+            instanceof NetlinkAnswer.Success<List<T>>(List<T> found)
+        ? found.stream().findFirst()
+        : Optional.empty();
   }
 
   /**

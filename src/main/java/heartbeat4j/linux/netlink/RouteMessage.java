@@ -10,12 +10,14 @@ import java.util.OptionalInt;
 final class RouteMessage {
   static final int GET = 26;
 
+  private static final int GET_RULE = 34;
   private static final int FIXED_BYTES = 12;
   private static final int V4_BYTES = 4;
   private static final int V6_BYTES = 16;
   private static final int AF_INET = 2;
   private static final int AF_INET6 = 10;
   private static final int DESTINATION = 1;
+  private static final int SOURCE = 2;
   private static final int INTERFACE = 4;
   private static final int GATEWAY = 5;
   private static final int MULTIPATH = 9;
@@ -27,6 +29,12 @@ final class RouteMessage {
   private static final int LINK_SCOPE = 253;
   private static final int CLONED = 0x200;
 
+  /** Asks for the real table of the route, which the kernel otherwise reports as main for IPv4. */
+  private static final int REPORT_TABLE = 0x1000;
+
+  /** Asks for the route as it is in the table, instead of one for the single destination. */
+  private static final int REPORT_ROUTE = 0x2000;
+
   private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
   private RouteMessage() {}
@@ -36,6 +44,49 @@ final class RouteMessage {
         .bytes(0, 0, 0, 0, 0, 0, 0, 0)
         .int32(0)
         .toMessage(GET, NetlinkMessage.DUMP);
+  }
+
+  /** Asks for the route to an address; on the interface with that index, if there is one. */
+  static NetlinkMessage lookupRequest(InetAddress destination, OptionalInt index) {
+    NetlinkMessage.Body body = lookupBody(destination, 0, REPORT_TABLE | REPORT_ROUTE);
+    index.ifPresent(it -> body.attribute(INTERFACE, it));
+    return body.toMessage(GET, NetlinkMessage.ACKNOWLEDGE);
+  }
+
+  /** Asks how a packet from a local address would leave, in whichever table. */
+  static NetlinkMessage lookupRequest(InetAddress destination, InetAddress source) {
+    return lookupBody(destination, source.getAddress().length * Byte.SIZE, 0)
+        .attribute(SOURCE, source.getAddress())
+        .toMessage(GET, NetlinkMessage.ACKNOWLEDGE);
+  }
+
+  private static NetlinkMessage.Body lookupBody(InetAddress to, int sourceBits, int flags) {
+    byte[] destination = to.getAddress();
+    int family = destination.length == V4_BYTES ? AF_INET : AF_INET6;
+    return new NetlinkMessage.Body()
+        .bytes(family, destination.length * Byte.SIZE, sourceBits, 0, 0, 0, 0, 0)
+        .int32(flags)
+        .attribute(DESTINATION, destination);
+  }
+
+  /** Asks for the IPv4 routing rules, whose messages begin like those of routes. */
+  static NetlinkMessage ruleDumpRequest() {
+    return new NetlinkMessage.Body()
+        .bytes(AF_INET, 0, 0, 0, 0, 0, 0, 0)
+        .int32(0)
+        .toMessage(GET_RULE, NetlinkMessage.DUMP);
+  }
+
+  /** Returns the length of the source prefix by which a rule selects packets; empty for none. */
+  static Optional<Integer> decodeSourcePrefix(NetlinkMessage rule) {
+    return Optional.of(Byte.toUnsignedInt(rule.fixedHeader(FIXED_BYTES).get(2)))
+        .filter(bits -> bits > 0);
+  }
+
+  /** Returns the interface of a unicast route in any table. */
+  static Optional<Integer> decodeInterface(NetlinkMessage message) {
+    return Optional.of(outputInterfaceIndex(message.attributes(FIXED_BYTES)))
+        .filter(index -> index > 0 && message.fixedHeader(FIXED_BYTES).get(7) == UNICAST);
   }
 
   /** Returns whether the message is a unicast route in the main table. */
