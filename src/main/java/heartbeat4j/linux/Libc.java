@@ -2,12 +2,14 @@ package heartbeat4j.linux;
 
 import static heartbeat4j.protocol.model.Invariants.check;
 import static java.lang.foreign.ValueLayout.ADDRESS;
+import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 import java.nio.channels.DatagramChannel;
@@ -16,6 +18,7 @@ import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 
 /** Wraps the system calls for which Java has no API, on a checked {@link Architecture}. */
 public final class Libc {
@@ -251,6 +254,24 @@ public final class Libc {
   private static void kill(long process, int signal) throws NativeCallException {
     int number = Math.toIntExact(process);
     NativeCalls.callChecked(errno -> (int) KILL.invokeExact(errno, number, signal));
+  }
+
+  /** Opens a file, which must exist, and returns its descriptor. */
+  public static int open(byte[] path, int flags) throws NativeCallException {
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment name = arena.allocateFrom(JAVA_BYTE, Arrays.copyOf(path, path.length + 1));
+      return (int)
+          NativeCalls.callChecked(errno -> (int) Open.FUNCTION.invokeExact(errno, name, flags));
+    }
+  }
+
+  /** A class of its own, so that the function is bound only in a process that opens a device. */
+  private static final class Open {
+    static final MethodHandle FUNCTION =
+        NativeCalls.bindWithErrno(
+            "open",
+            FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT),
+            Linker.Option.firstVariadicArg(2));
   }
 
   public static void close(int descriptor) throws NativeCallException {

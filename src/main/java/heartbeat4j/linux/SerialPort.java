@@ -9,10 +9,10 @@ import static java.lang.foreign.ValueLayout.JAVA_SHORT;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
 import java.lang.foreign.MemoryLayout;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
+import java.nio.charset.StandardCharsets;
 
 /** A terminal device in raw mode: 8 data bits, no parity, one stop bit and no flow control. */
 public final class SerialPort implements AutoCloseable {
@@ -39,11 +39,6 @@ public final class SerialPort implements AutoCloseable {
 
   private static final int READ_BYTES_MAX = 4096;
 
-  private static final MethodHandle OPEN =
-      NativeCalls.bindWithErrno(
-          "open",
-          FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT),
-          Linker.Option.firstVariadicArg(2));
   private static final MethodHandle FLOCK = bindIntFunction("flock", JAVA_INT, JAVA_INT);
   private static final MethodHandle TCGETATTR = bindIntFunction("tcgetattr", JAVA_INT, ADDRESS);
   private static final MethodHandle CFMAKERAW =
@@ -79,11 +74,8 @@ public final class SerialPort implements AutoCloseable {
   /** Opens and locks the device, and discards the bytes that it has buffered. */
   public static SerialPort open(String device, int baud) throws IOException {
     try (Arena arena = Arena.ofConfined()) {
-      MemorySegment path = arena.allocateFrom(device);
-      long opened =
-          NativeCalls.callChecked(
-              errno -> (int) OPEN.invokeExact(errno, path, O_RDWR_NOCTTY_NONBLOCK_CLOEXEC));
-      SerialPort port = new SerialPort((int) opened);
+      byte[] path = device.getBytes(StandardCharsets.UTF_8);
+      SerialPort port = new SerialPort(Libc.open(path, O_RDWR_NOCTTY_NONBLOCK_CLOEXEC));
       try {
         port.lockAndSetRawMode(arena.allocate(JAVA_INT, TERMIOS_INTS), baud);
         return port;

@@ -58,11 +58,6 @@ public final class Watchdog {
   /** The minimum difference between the watchdog timeout and deadtime. */
   private static final Duration MARGIN = Duration.ofMillis(10);
 
-  private static final MethodHandle OPEN =
-      NativeCalls.bindWithErrno(
-          "open",
-          FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT),
-          Linker.Option.firstVariadicArg(2));
   private static final MethodHandle IOCTL =
       NativeCalls.bindWithErrno(
           "ioctl",
@@ -124,12 +119,10 @@ public final class Watchdog {
 
   /** As above, with the sources of the driver's properties, which tests replace. */
   public static Opened open(String device, IntFunction<Driver> driverOfDescriptor, Path sysfs) {
-    try (Arena arena = Arena.ofConfined()) {
-      MemorySegment path = arena.allocateFrom(device);
-      long descriptor =
-          NativeCalls.callChecked(
-              errno -> (int) OPEN.invokeExact(errno, path, O_WRONLY | O_NONBLOCK | O_CLOEXEC));
-      return new Opened.Armed(new Watchdog(device, (int) descriptor, driverOfDescriptor, sysfs));
+    try {
+      byte[] path = device.getBytes(StandardCharsets.UTF_8);
+      int descriptor = Libc.open(path, O_WRONLY | O_NONBLOCK | O_CLOEXEC);
+      return new Opened.Armed(new Watchdog(device, descriptor, driverOfDescriptor, sysfs));
     } catch (NativeCallException e) {
       return new Opened.Failed(describeOpenFailure(e));
     }

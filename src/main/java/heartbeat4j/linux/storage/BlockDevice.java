@@ -1,19 +1,9 @@
 package heartbeat4j.linux.storage;
 
-import static java.lang.foreign.ValueLayout.ADDRESS;
-import static java.lang.foreign.ValueLayout.JAVA_BYTE;
-import static java.lang.foreign.ValueLayout.JAVA_INT;
-
 import heartbeat4j.linux.ByteText;
 import heartbeat4j.linux.Libc;
 import heartbeat4j.linux.NativeCallException;
-import heartbeat4j.linux.NativeCalls;
 import java.io.IOException;
-import java.lang.foreign.Arena;
-import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
-import java.lang.foreign.MemorySegment;
-import java.lang.invoke.MethodHandle;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -29,6 +19,13 @@ import java.util.stream.Stream;
  * @param node its path in /dev
  */
 public record BlockDevice(String number, String sequence, String node) {
+  /** With write access, DRBD would promote the device, and udev would examine it afterwards. */
+  private static final int O_RDONLY = 0;
+
+  private static final int O_EXCL = 0x80;
+  private static final int O_NONBLOCK = 0x800;
+  private static final int O_CLOEXEC = 0x80000;
+
   private static final Path BY_NUMBER = Path.of("/sys/dev/block");
   private static final Path FILE_SYSTEMS = Path.of("/sys/fs");
 
@@ -161,36 +158,13 @@ public record BlockDevice(String number, String sequence, String node) {
             .findFirst()
             .orElseThrow(() -> new IOException("it has no device file"));
     try {
-      Libc.close(ExclusiveOpen.open(path));
+      Libc.close(Libc.open(ByteText.toBytes(path), O_RDONLY | O_EXCL | O_NONBLOCK | O_CLOEXEC));
       return false;
     } catch (NativeCallException e) {
       if (e.errno() != NativeCallException.EBUSY) {
         throw e;
       }
       return true;
-    }
-  }
-
-  /** A class of its own, so that the function is bound only when a device is tested. */
-  private static final class ExclusiveOpen {
-    /** With write access, DRBD would promote the device, and udev would examine it afterwards. */
-    private static final int O_RDONLY = 0;
-
-    private static final int O_EXCL = 0x80;
-    private static final int O_NONBLOCK = 0x800;
-    private static final int O_CLOEXEC = 0x80000;
-    private static final MethodHandle OPEN =
-        NativeCalls.bindWithErrno(
-            "open",
-            FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT),
-            Linker.Option.firstVariadicArg(2));
-
-    static int open(String path) throws NativeCallException {
-      try (Arena arena = Arena.ofConfined()) {
-        MemorySegment name = arena.allocateFrom(JAVA_BYTE, ByteText.toBytes(path + "\0"));
-        int flags = O_RDONLY | O_EXCL | O_NONBLOCK | O_CLOEXEC;
-        return (int) NativeCalls.callChecked(errno -> (int) OPEN.invokeExact(errno, name, flags));
-      }
     }
   }
 }
