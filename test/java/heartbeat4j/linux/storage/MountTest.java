@@ -18,15 +18,16 @@ class MountTest {
 
     assertEquals(
         List.of(
-            new Mount("254:0", "/", "ext4", "/dev/vda"),
-            new Mount("0:41", "/srv/my $data\\", "btrfs", "/dev/sdb1"),
-            new Mount("0:42", "/run/x", "tmpfs", "")),
+            new Mount("254:0", "/", "ext4", "/dev/vda", "rw,relatime,rw"),
+            new Mount("0:41", "/srv/my $data\\", "btrfs", "/dev/sdb1", "rw,rw,subvol=/a"),
+            new Mount("0:42", "/run/x", "tmpfs", "", "rw,rw")),
         Mount.parseTable(table));
   }
 
   @Test
   void networkFileSystemHasNoDevice() {
-    assertEquals(Optional.empty(), BlockDevice.of(new Mount("0:50", "/srv", "nfs4", "nas:/srv")));
+    assertEquals(
+        Optional.empty(), BlockDevice.of(new Mount("0:50", "/srv", "nfs4", "nas:/srv", "rw")));
   }
 
   @Test

@@ -45,6 +45,11 @@ record MountSettings(String source, String directory, String type, String option
     return hasOption("r?bind");
   }
 
+  /** The agent passes the options to mount(8) as they are, so they may continue with its flags. */
+  boolean isReadOnly() {
+    return hasOption("\"?(.* )?(ro|ro=.*|-r|--read-only)( .*)?\"?");
+  }
+
   boolean isSubvolume() {
     return hasOption("subvol(id)?=.*");
   }

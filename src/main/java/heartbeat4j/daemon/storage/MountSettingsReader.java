@@ -64,8 +64,17 @@ final class MountSettingsReader {
   Optional<MountSettings> read(Resource resource) {
     return readAsWritten(resource)
         .filter(it -> it.isBind() || (!MountSettings.isClusterType(it.type()) && mayNameDevice(it)))
-        .map(
-            it -> new MountSettings(it.source(), resolve(it.directory()), it.type(), it.options()));
+        .map(MountSettingsReader::resolveDirectory);
+  }
+
+  /** As {@link #read}, for all kinds of file systems. */
+  Optional<MountSettings> readAnyType(Resource resource) {
+    return readAsWritten(resource).map(MountSettingsReader::resolveDirectory);
+  }
+
+  private static MountSettings resolveDirectory(MountSettings settings) {
+    return new MountSettings(
+        settings.source(), resolve(settings.directory()), settings.type(), settings.options());
   }
 
   private Optional<MountSettings> readAsWritten(Resource resource) {

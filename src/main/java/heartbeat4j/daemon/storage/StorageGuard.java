@@ -41,6 +41,9 @@ public final class StorageGuard implements AutoCloseable {
 
   private static final ScriptResult ABORTED = new ScriptResult(1, true, "", "aborted");
 
+  /** LSB leaves this exit code to applications, so it means "failed", never "stopped". */
+  private static final int FAILED = 150;
+
   /** Launches the script of a call; it passes the result to the consumer on any thread. */
   public interface Script {
     void launch(Consumer<ScriptResult> whenDone);
@@ -48,6 +51,7 @@ public final class StorageGuard implements AutoCloseable {
 
   private final MountInspector.Shared shared;
   private final FreezeProbes freezes = new FreezeProbes();
+  private final ReadOnlyCheck readOnly = new ReadOnlyCheck();
   private final HoldReports reports = new HoldReports(Log::write, System::nanoTime);
   private final Map<JobId, Call> calls = new ConcurrentHashMap<>();
 
@@ -82,13 +86,14 @@ public final class StorageGuard implements AutoCloseable {
       Map<String, String> environment,
       Script script,
       Consumer<ScriptResult> whenDone) {
+    var reader = new MountSettingsReader(environment);
     var subject =
         new MountInspector.Subject(
             job.resource(),
             ConfiguredMounts.around(job.resource(), policy),
-            new MountSettingsReader(environment),
+            reader,
             /* mayScan= */ job.purpose() == Purpose.TRANSITION);
-    Call call = new Call(job, new MountInspector(shared, subject), script, whenDone);
+    Call call = new Call(job, new MountInspector(shared, subject), reader, script, whenDone);
     calls.put(job.job(), call);
     call.startThread();
   }
@@ -118,6 +123,7 @@ public final class StorageGuard implements AutoCloseable {
   private final class Call {
     private final Action.RunScript job;
     private final MountInspector inspector;
+    private final MountSettingsReader reader;
     private final Script script;
     private final Consumer<ScriptResult> whenDone;
     private final long beganNanos = System.nanoTime();
@@ -126,10 +132,12 @@ public final class StorageGuard implements AutoCloseable {
     Call(
         Action.RunScript job,
         MountInspector inspector,
+        MountSettingsReader reader,
         Script script,
         Consumer<ScriptResult> whenDone) {
       this.job = job;
       this.inspector = inspector;
+      this.reader = reader;
       this.script = script;
       this.whenDone = whenDone;
     }
@@ -167,6 +175,9 @@ public final class StorageGuard implements AutoCloseable {
     }
 
     private void finish(ScriptResult result) {
+      if (job.verb() != Verb.STATUS) {
+        readOnly.forget(job.resource());
+      }
       calls.remove(job.job());
       whenDone.accept(result);
     }
@@ -230,6 +241,7 @@ public final class StorageGuard implements AutoCloseable {
       ResourceStatus status = ResourceStatus.of(job.resource(), result);
       if (status == ResourceStatus.RUNNING) {
         onFoundRunning();
+        return job.purpose() == Purpose.MONITOR ? failIfReadOnly(result) : result;
       }
       boolean stray = job.purpose() == Purpose.STRAY_CHECK;
       // Another resource on the same device may be halfway through its mount or unmount.
@@ -246,6 +258,14 @@ public final class StorageGuard implements AutoCloseable {
       return stray
           ? new ScriptResult(0, false, "running", "")
           : ScriptResult.deviceInUse(hold.get().describe());
+    }
+
+    /** Only for a monitor, because all other calls ask whether the file system is mounted. */
+    private ScriptResult failIfReadOnly(ScriptResult running) throws InterruptedException {
+      return readOnly
+          .findFailure(job.resource(), reader)
+          .map(failure -> new ScriptResult(FAILED, false, "", failure))
+          .orElse(running);
     }
 
     private void onFoundRunning() throws InterruptedException {

@@ -14,10 +14,13 @@ import java.util.regex.Pattern;
  * One line of a mount table. Each character of its texts stands for one byte.
  *
  * @param deviceNumber MAJOR:MINOR; the major number is 0 without a block device, and for btrfs
+ * @param options those of the mount, then those of its file system, separated by commas
  */
-public record Mount(String deviceNumber, String directory, String type, String source) {
+public record Mount(
+    String deviceNumber, String directory, String type, String source, String options) {
   private static final Pattern LINE =
-      Pattern.compile("[^ ]+ [^ ]+ ([^ ]+) [^ ]+ ([^ ]+) .*? - ([^ ]+) ([^ ]*) .*", Pattern.DOTALL);
+      Pattern.compile(
+          "[^ ]+ [^ ]+ ([^ ]+) [^ ]+ ([^ ]+) ([^ ]+).*? - ([^ ]+) ([^ ]*) (.*)", Pattern.DOTALL);
   private static final Pattern ESCAPE = Pattern.compile("\\\\([0-3][0-7]{2})");
 
   /** The mounts of this process's namespace, in the order in which they were made. */
@@ -38,11 +41,16 @@ public record Mount(String deviceNumber, String directory, String type, String s
             new Mount(
                 fields.group(1),
                 unescape(fields.group(2)),
-                fields.group(3),
-                unescape(fields.group(4))));
+                fields.group(4),
+                unescape(fields.group(5)),
+                fields.group(3) + "," + fields.group(6)));
       }
     }
     return mounts;
+  }
+
+  public boolean hasOption(String name) {
+    return ("," + options + ",").contains("," + name + ",");
   }
 
   private static String unescape(String field) {
