@@ -28,6 +28,25 @@ class AgentsIT {
           .formatted(
               Cluster.FLOATING, FILE_SYSTEMS ? "Filesystem::tmpfs::" + MOUNT + "::tmpfs" : "");
 
+  /** Its first periodic check outlasts the default timeout of a monitor. */
+  private static final String SLOW_AGENT =
+      """
+      #!/bin/sh
+      case $1 in
+      meta-data)
+          echo '<actions><action name="start" timeout="10m"/><action name="stop" timeout="120s"/>'
+          echo '<action name="monitor" timeout="45s"/></actions>'
+          exit ;;
+      start) touch /run/slow ;;
+      stop) rm -f /run/slow ;;
+      monitor)
+          [ -e /run/slow ] || exit 7
+          [ -n "$OCF_RESKEY_CRM_meta_interval" ] || exit 0
+          [ -e /run/waited ] || { sleep 4; touch /run/waited; } ;;
+      esac
+      echo $1 $OCF_RESKEY_CRM_meta_timeout >>/var/log/agent
+      """;
+
   @ParameterizedTest
   @Pairs({Pair.CJ, Pair.JC})
   void addressFileSystemAndOcfAgentMoveWithTheirGroup(Pair pair) {
@@ -82,6 +101,44 @@ class AgentsIT {
       assertFalse(isMounted(cluster.primary));
       assertEquals(
           List.of("60000", "120000", "120000"), cluster.primary.log("timeouts").lines().toList());
+    }
+  }
+
+  @Test
+  void anAgentGetsTheTimeThatItAdvertisesAndAReadOnlyFileSystemIsMountedAgain() {
+    LabCondition.need("modprobe", "kmod");
+    String monitors =
+        "monitor Filesystem interval=300ms\nmonitor OCF::slow::one fall=1 interval=1s";
+    try (Cluster cluster = Cluster.build("off", 1, monitors)) {
+      LabHost host = cluster.primary;
+      for (LabHost each : cluster.lab.hosts()) {
+        prepare(each);
+        each.write(
+            "ha.d/haresources",
+            "rw-r--r--",
+            RESOURCES.replace("OCF::Dummy::one", "OCF::slow::one"));
+        each.write("ha.d/conf/OCF/slow/one", "rw-r--r--", "");
+        each.write("ha.d/agents/slow", "rwxr-xr-x", SLOW_AGENT);
+        // The agent joins those of the machine in this host's mount namespace only.
+        String install =
+            "cp -a $0 /run/agents && cp -a /etc/ha.d/agents /run/agents/lab"
+                + " && mount --bind /run/agents $0";
+        each.run("sh", "-c", install, "/usr/lib/ocf/resource.d").mustSucceed();
+      }
+      cluster.startAndAwaitGroups();
+      cluster.lab.await("a slow check ends", () -> host.log("agent").contains("monitor 45000"));
+
+      host.run("mount", "-o", "remount,ro", MOUNT).mustSucceed();
+
+      cluster.lab.await(
+          "the file system is writable again",
+          () -> host.run("touch", MOUNT + "/file").exit() == 0 && isMounted(host));
+      assertEquals(
+          List.of("monitor 45000", "start 600000", "stop 120000"),
+          host.log("agent").lines().distinct().sorted().toList());
+      cluster.lab.await(
+          "the history gives the cause",
+          () -> host.command("ha", "history").text().contains(MOUNT + " has turned read-only"));
     }
   }
 

@@ -149,7 +149,10 @@ final class AuxiliaryServices {
   void beginShutdown() {
     Configuration configuration = context.configuration();
     systemd.extendStopTimeout(
-        configuration.limits().shutdownTimeIfAboveDefault(configuration.groups()));
+        context
+            .agentTimeouts()
+            .raise(configuration)
+            .shutdownTimeIfAboveDefault(configuration.groups()));
     programs.beginShutdown();
   }
 

@@ -140,7 +140,12 @@ class FenceAgentParserTest {
     host.metadata.put(
         AGENT,
         new AgentInterface(
-            parameters, List.of("reboot", "off"), Map.of(), Map.of(option, value), false));
+            parameters,
+            List.of("reboot", "off"),
+            Map.of(),
+            Map.of(option, value),
+            false,
+            Map.of()));
 
     List<String> warnings =
         TestConfig.warnings(withSecondLine(line)).stream()
@@ -178,7 +183,8 @@ class FenceAgentParserTest {
             .toList();
     host.metadata.put(
         AGENT,
-        new AgentInterface(parameters, List.of("reboot"), Map.of("ip", "ipaddr"), Map.of(), false));
+        new AgentInterface(
+            parameters, List.of("reboot"), Map.of("ip", "ipaddr"), Map.of(), false, Map.of()));
 
     assertEquals(
         List.of(),

@@ -9,6 +9,7 @@ import heartbeat4j.config.model.AgentInterface;
 import heartbeat4j.config.model.AgentInterface.Parameter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,6 +45,27 @@ class AgentMetadataTest {
         readMetadata(xml).orElseThrow().parameters());
     assertEquals(List.of("start"), readMetadata(xml).orElseThrow().actions());
     assertEquals(Map.of("b", "x"), readMetadata(xml).orElseThrow().defaults());
+  }
+
+  @Test
+  void eachActionHasItsLongestTimeoutInAnyUnit() {
+    String xml =
+        """
+        <actions>
+        <action name="start" timeout="2min"/><action name="stop" timeout="90"/>
+        <action name="monitor" timeout="30s"/><action name="monitor" timeout="1500ms"/>
+        <action name="promote" timeout="999999999h"/><action name="demote" timeout="soon"/>
+        <action name="notify" timeout="0"/>
+        </actions>
+        """;
+
+    assertEquals(
+        Map.of(
+            "start", Duration.ofMinutes(2),
+            "stop", Duration.ofSeconds(90),
+            "monitor", Duration.ofSeconds(30),
+            "promote", Duration.ofHours(24)),
+        readMetadata(xml).orElseThrow().timeouts());
   }
 
   @Test

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -112,6 +113,7 @@ class AddressInterfacesTest {
             true,
             List.of(),
             Map.of(),
+            Set.of(),
             Duration.ZERO,
             Optional.empty(),
             List.of(),

@@ -18,6 +18,7 @@ import heartbeat4j.protocol.model.resource.Resource;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -69,9 +70,13 @@ public final class HealthTargets {
   public HealthConfig buildHealthConfig() {
     List<Monitor> monitors = new ArrayList<>();
     Map<Monitor, ApplicationCheck> applicationChecks = new HashMap<>();
+    Set<Monitor> withTimeout = new HashSet<>();
     for (Map.Entry<Target, Monitored> line : resolveMonitorLines().entrySet()) {
       Monitor monitor = createMonitor(line.getValue(), line.getKey());
       monitors.add(monitor);
+      if (line.getValue().options().has("timeout")) {
+        withTimeout.add(monitor);
+      }
       if (mayRunHere(line.getKey().group())) {
         ApplicationCheckParser.parse(configDraft.hostFacts, line.getValue().options())
             .ifPresent(check -> applicationChecks.put(monitor, check));
@@ -82,6 +87,7 @@ public final class HealthTargets {
         healthDraft.trackAddressInterfaces,
         monitors,
         applicationChecks,
+        withTimeout,
         healthDraft.failbackAfter.or(() -> healthDraft.preemptDelay).orElse(Duration.ZERO),
         healthDraft.failbackWindow,
         resolveNotifyCommands(),

@@ -3,17 +3,23 @@ package heartbeat4j.config.host;
 import heartbeat4j.config.diagnostics.Problems.Place;
 import heartbeat4j.config.model.AgentAdapter;
 import heartbeat4j.config.model.AgentInterface;
+import heartbeat4j.config.model.AgentTimeouts;
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.HostFacts;
 import heartbeat4j.config.model.HostFacts.FileKind;
+import heartbeat4j.config.model.OcfAgent;
+import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.Resource;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Finds OCF agents that are not installed, and parameters that do not fit them. */
+/** Examines OCF agents: whether they are installed, their parameters and their timeouts. */
 public final class AgentChecks {
   private static final String PROVIDERS = "/usr/lib/ocf/resource.d";
   private static final String DEFAULT_PROVIDER = PROVIDERS + "/heartbeat";
@@ -68,9 +74,9 @@ public final class AgentChecks {
     if (file.isEmpty()) {
       return Optional.of(quotedResource + ": write OCF::[PROVIDER::]TYPE::INSTANCE");
     }
-    if (findAgent(resource.arguments()).isEmpty()) {
+    if (findAgent(OcfAgent.of(resource).orElseThrow()).isEmpty()) {
       return Optional.of(
-          describeIfNotExecutable(resource, candidates(resource.arguments()))
+          describeIfNotExecutable(resource, candidates(OcfAgent.of(resource).orElseThrow()))
               .orElse(
                   "%s: there is no such agent below %s; install %s, or correct the name"
                       .formatted(quotedResource, PROVIDERS, PACKAGE)));
@@ -107,7 +113,7 @@ public final class AgentChecks {
   /** Checks the parameter file of an OCF resource whose agent and file both exist. */
   public void checkParameters(Place place, Resource resource) {
     String file = parameterFile(resource).orElseThrow();
-    findAgent(resource.arguments())
+    findAgent(OcfAgent.of(resource).orElseThrow())
         .ifPresent(
             agent ->
                 host.readText(file).ifPresent(text -> checkParameters(place, agent, file, text)));
@@ -124,19 +130,40 @@ public final class AgentChecks {
     }
   }
 
-  private Optional<String> findAgent(List<String> arguments) {
-    return candidates(arguments).stream()
+  /** The timeouts of the agents that these groups run. */
+  public AgentTimeouts queryTimeouts(List<Group> groups) {
+    Map<OcfAgent, Map<String, Duration>> byAgent = new HashMap<>();
+    groups.stream()
+        .flatMap(group -> group.resources().stream())
+        .filter(it -> it.script().equals("OCF") || host.resourceScriptPath(it.script()).isEmpty())
+        .flatMap(it -> OcfAgent.of(it).stream())
+        .forEach(agent -> queryTimeouts(agent).ifPresent(it -> byAgent.put(agent, it)));
+    return new AgentTimeouts(byAgent);
+  }
+
+  /** Absent if the agent is not installed, and an empty map if it has no valid metadata. */
+  public Optional<Map<String, Duration>> queryTimeouts(OcfAgent agent) {
+    return findAgent(agent)
+        .map(
+            path ->
+                host.queryAgentMetadata(path, List.of("meta-data"))
+                    .map(AgentInterface::timeouts)
+                    .orElse(Map.of()));
+  }
+
+  private Optional<String> findAgent(OcfAgent name) {
+    return candidates(name).stream()
         .filter(agent -> host.fileKind(agent) == FileKind.EXECUTABLE)
         .findFirst();
   }
 
-  private List<String> candidates(List<String> arguments) {
-    String type = arguments.get(arguments.size() - 2);
-    Stream<String> providers =
-        arguments.size() == 3
-            ? Stream.of(PROVIDERS + "/" + arguments.getFirst())
-            : Stream.concat(Stream.of(DEFAULT_PROVIDER), host.filesIn(PROVIDERS).stream());
-    return providers.map(provider -> provider + "/" + type).toList();
+  private List<String> candidates(OcfAgent name) {
+    return name.provider()
+        .map(provider -> Stream.of(PROVIDERS + "/" + provider))
+        .orElseGet(
+            () -> Stream.concat(Stream.of(DEFAULT_PROVIDER), host.filesIn(PROVIDERS).stream()))
+        .map(provider -> provider + "/" + name.type())
+        .toList();
   }
 
   private void checkParameters(Place place, String agent, String file, String text) {

@@ -12,6 +12,7 @@ import java.time.LocalTime;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The ha.cf settings for health checks, failback and notify commands.
@@ -19,6 +20,8 @@ import java.util.Optional;
  * @param trackAddressInterfaces whether the interface of each virtual IP is tracked too
  * @param applicationChecks the URL or command of each monitor that has one; empty on a node that
  *     may not run the monitor's group
+ * @param monitorsWithTimeout those whose line sets {@code timeout}; for the others, an OCF agent
+ *     may raise it
  * @param failbackWindow the hours of the day to which automatic failback is restricted
  * @param nodeSpecificChecks the checks that other nodes need not have
  */
@@ -27,6 +30,7 @@ public record HealthConfig(
     boolean trackAddressInterfaces,
     List<Monitor> monitors,
     Map<Monitor, ApplicationCheck> applicationChecks,
+    Set<Monitor> monitorsWithTimeout,
     Duration preemptDelay,
     Optional<Window> failbackWindow,
     List<Notify> notifies,
@@ -38,6 +42,7 @@ public record HealthConfig(
           true,
           List.of(),
           Map.of(),
+          Set.of(),
           Duration.ZERO,
           Optional.empty(),
           List.of(),
@@ -47,6 +52,7 @@ public record HealthConfig(
     watches = List.copyOf(watches);
     monitors = List.copyOf(monitors);
     applicationChecks = Map.copyOf(applicationChecks);
+    monitorsWithTimeout = Set.copyOf(monitorsWithTimeout);
     notifies = List.copyOf(notifies);
     nodeSpecificChecks = List.copyOf(nodeSpecificChecks);
   }

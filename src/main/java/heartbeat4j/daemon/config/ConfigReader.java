@@ -5,6 +5,7 @@ import heartbeat4j.config.ConfigResult;
 import heartbeat4j.config.diagnostics.Problem;
 import heartbeat4j.config.diagnostics.Severity;
 import heartbeat4j.config.haresources.AddressReload;
+import heartbeat4j.config.host.AgentChecks;
 import heartbeat4j.protocol.model.policy.Policy;
 import java.io.IOException;
 import java.io.InputStream;
@@ -32,6 +33,11 @@ public final class ConfigReader {
   /** As {@link #read}, and runs agents for their metadata, which is too slow for a daemon. */
   public static ConfigResult readWithAgentMetadata(Path directory, Optional<String> node) {
     return readAndValidate(directory, new LocalHostFacts(directory, node, true));
+  }
+
+  /** Examines the OCF agents of this host by running them, which may take seconds. */
+  public static AgentChecks agentChecks(Path directory) {
+    return new AgentChecks(new LocalHostFacts(directory, Optional.empty(), true));
   }
 
   /** The first error for which a daemon that runs with this policy refuses to load the files. */

@@ -2,9 +2,11 @@ package heartbeat4j.daemon.resource;
 
 import heartbeat4j.config.host.SystemdUnits;
 import heartbeat4j.config.model.AgentAdapter;
+import heartbeat4j.config.model.AgentTimeouts;
 import heartbeat4j.config.model.ApplicationCheck;
 import heartbeat4j.config.model.Configuration;
-import heartbeat4j.config.model.Directive;
+import heartbeat4j.config.model.OcfAgent;
+import heartbeat4j.daemon.config.ConfigReader;
 import heartbeat4j.daemon.config.LocalHostFacts;
 import heartbeat4j.daemon.control.RuntimePaths;
 import heartbeat4j.daemon.resource.ResourceAdapters.Command;
@@ -19,10 +21,10 @@ import heartbeat4j.linux.address.ScriptLocator;
 import heartbeat4j.linux.log.Log;
 import heartbeat4j.linux.netlink.Netlink;
 import heartbeat4j.linux.process.ScriptRunner;
+import heartbeat4j.protocol.model.Formats;
 import heartbeat4j.protocol.model.Notice;
 import heartbeat4j.protocol.model.policy.Monitor;
 import heartbeat4j.protocol.model.policy.Policy;
-import heartbeat4j.protocol.model.policy.ScriptLimits;
 import heartbeat4j.protocol.model.resource.JobId;
 import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.model.resource.ScriptResult;
@@ -60,11 +62,15 @@ public final class ResourceExecutor implements AutoCloseable {
   private final AddressWorker worker;
   private final ScriptCache scripts;
   private final ResourceAdapters adapters;
+  private final AgentTimeoutQueries agentQueries;
   private final ApplicationChecks applicationChecks;
   private final FailedScripts failures = new FailedScripts(Log::write);
 
   /** Running built-in operations that were not aborted, and so may fall back to their script. */
   private final Set<JobId> mayFallBack = new TreeSet<>();
+
+  /** The calls that wait for the metadata of their agent, and were not aborted. */
+  private final Map<JobId, Action.RunScript> awaitingMetadata = new HashMap<>();
 
   private boolean loggedFallback;
 
@@ -87,6 +93,13 @@ public final class ResourceExecutor implements AutoCloseable {
         new ResourceAdapters(
             DaemonContext.HOME,
             new SystemdUnits(new LocalHostFacts(configuration, Optional.empty())));
+    this.agentQueries =
+        new AgentTimeoutQueries(
+            agent -> ConfigReader.agentChecks(configuration).queryTimeouts(agent),
+            this::recordAgentTimeouts,
+            context::runOnEventLoop,
+            System::nanoTime,
+            AgentTimeoutQueries.WAIT_MAX);
     this.worker = new AddressWorker(Netlink::open, context::makeCurrentThreadRealtime);
     worker.start();
     this.applicationChecks = new ApplicationChecks(createCheckRunner(context), context::log);
@@ -148,7 +161,9 @@ public final class ResourceExecutor implements AutoCloseable {
 
   /** Kills a running script. Built-in calls are short and finish. */
   public void abort(JobId job) {
-    if (!mayFallBack.remove(job)) {
+    if (awaitingMetadata.containsKey(job)) {
+      reportResult(awaitingMetadata.remove(job), ABORTED);
+    } else if (!mayFallBack.remove(job)) {
       storage.cancel(job);
       runner.abort(job);
       applicationChecks.abort(job);
@@ -174,6 +189,8 @@ public final class ResourceExecutor implements AutoCloseable {
           Call call = new Call(job, new Command(script, job.resource().arguments()), leased, force);
           if (usesBuiltInImplementation(job.resource())) {
             builtIn.add(call);
+          } else if (name.equals("OCF")) {
+            runAgentOrUnit(call);
           } else {
             logCall(call);
             runScript(call);
@@ -190,9 +207,7 @@ public final class ResourceExecutor implements AutoCloseable {
   private void runAdapterOrFail(Action.RunScript job, String missing) {
     Optional<Command> adapter = adapters.agentOrUnitCommand(job.resource());
     if (adapter.isPresent()) {
-      Call call = new Call(job, adapter.get(), false, false);
-      logCall(call);
-      runScript(call);
+      runAgentOrUnit(new Call(job, adapter.get(), false, false));
       return;
     }
     String name = job.resource().script();
@@ -206,6 +221,41 @@ public final class ResourceExecutor implements AutoCloseable {
       Log.write(new Notice(Notice.Level.ERROR, line, reason));
     }
     reportResult(job, new ScriptResult(ScriptResult.NOT_FOUND, false, "", reason));
+  }
+
+  private void runAgentOrUnit(Call call) {
+    Action.RunScript job = call.job();
+    Optional<OcfAgent> agent = OcfAgent.of(job.resource());
+    logCall(call);
+    if (agent.isEmpty() || CallLimits.isConfigured(context.configuration(), job)) {
+      runScript(call);
+      return;
+    }
+    awaitingMetadata.put(job.job(), job);
+    agentQueries.whenQueried(
+        agent.get(),
+        job.verb(),
+        () -> {
+          if (awaitingMetadata.remove(job.job()) != null) {
+            Duration advertised = context.agentTimeouts().advertised(agent.get(), job.verb());
+            runScript(call, CallLimits.ofAgent(context.configuration(), job, advertised));
+          }
+        });
+  }
+
+  /** A query that fails, as during an update of the agent, leaves the earlier timeouts in force. */
+  private void recordAgentTimeouts(OcfAgent agent, Map<String, Duration> timeouts) {
+    AgentTimeouts known = context.agentTimeouts();
+    if (timeouts.isEmpty() && known.byAgent().containsKey(agent)) {
+      return;
+    }
+    context.setAgentTimeouts(known.with(agent, timeouts));
+    if (timeouts.isEmpty()) {
+      context.log(
+          Notice.Level.INFO,
+          "The action meta-data of the OCF agent %s gives no timeouts; assuming %s"
+              .formatted(agent.type(), Formats.seconds(AgentTimeouts.ASSUMED)));
+    }
   }
 
   /** If the daemon may not send announcements, the script has to. */
@@ -224,11 +274,15 @@ public final class ResourceExecutor implements AutoCloseable {
   }
 
   private void runScript(Call call) {
-    Action.RunScript job = call.job();
+    runScript(call, CallLimits.of(context.configuration(), call.job()));
+  }
+
+  private void runScript(Call call, CallLimits limits) {
+    Action.RunScript job = limits.applyTo(call.job());
     Optional<AddressResource> address = vips.resolve(job.resource());
     Map<String, String> environment =
         vips.scriptEnvironment(
-            address.filter(_ -> supportsLease(job.resource())), scriptEnvironment(job));
+            address.filter(_ -> supportsLease(job.resource())), scriptEnvironment(job, limits));
     Command command = adapters.wrapInitScript(call.command());
     StorageGuard.Script script =
         whenDone ->
@@ -240,7 +294,8 @@ public final class ResourceExecutor implements AutoCloseable {
                 job.limit(),
                 result -> {
                   failures.recordResult(context.now(), job, result);
-                  whenDone.accept(result);
+                  whenDone.accept(
+                      job.equals(call.job()) ? result : result.withRaisedLimit(job.limit()));
                 });
     if (StorageGuard.guards(job.resource())) {
       Policy policy = context.configuration().policy();
@@ -261,14 +316,13 @@ public final class ResourceExecutor implements AutoCloseable {
         });
   }
 
-  /** Agents spend much of their limit on a graceful stop, so the long default is not passed. */
-  private Map<String, String> scriptEnvironment(Action.RunScript job) {
+  private Map<String, String> scriptEnvironment(Action.RunScript job, CallLimits limits) {
     Map<String, String> environment =
         new HashMap<>(
-            context.configuration().parameter(Directive.SCRIPT_TIMEOUT).isPresent()
-                    || hasPerResourceTimeout(job)
-                ? context.scriptEnvironment().forResourceWithTimeout(job.limit())
-                : context.scriptEnvironment().forResources());
+            limits
+                .announced()
+                .map(context.scriptEnvironment()::forResourceWithTimeout)
+                .orElseGet(context.scriptEnvironment()::forResources));
     if (job.purpose() == Action.RunScript.Purpose.MONITOR) {
       // Without it, an OCF agent takes the call for the first probe.
       environment.put(
@@ -285,14 +339,6 @@ public final class ResourceExecutor implements AutoCloseable {
         .map(Monitor::interval)
         .min(Duration::compareTo)
         .orElse(job.limit());
-  }
-
-  /** A resource that a reload has removed still has its timeout, but no line in ha.cf. */
-  private boolean hasPerResourceTimeout(Action.RunScript job) {
-    ScriptLimits limits = context.configuration().limits();
-    return job.verb() != Verb.STATUS
-        && (limits.specificTimeout(job.resource(), job.verb()).isPresent()
-            || !job.limit().equals(limits.timeoutFor(job.verb())));
   }
 
   private void runBuiltIn(List<Call> calls) {

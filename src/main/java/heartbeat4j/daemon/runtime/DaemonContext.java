@@ -1,5 +1,6 @@
 package heartbeat4j.daemon.runtime;
 
+import heartbeat4j.config.model.AgentTimeouts;
 import heartbeat4j.config.model.Configuration;
 import heartbeat4j.config.model.Directive;
 import heartbeat4j.daemon.engine.Engine;
@@ -57,6 +58,7 @@ public final class DaemonContext {
   private final ScriptLocator scripts;
   private volatile Configuration configuration;
   private volatile Set<InetAddress> virtualIps;
+  private AgentTimeouts agentTimeouts = AgentTimeouts.NONE;
 
   public DaemonContext(DaemonOptions options, Configuration configuration, Journal journal) {
     this.options = options;
@@ -170,6 +172,15 @@ public final class DaemonContext {
 
   public ScriptLocator scriptLocator() {
     return scripts;
+  }
+
+  /** Those of the agents that have been called so far. On the loop's thread. */
+  public AgentTimeouts agentTimeouts() {
+    return agentTimeouts;
+  }
+
+  public void setAgentTimeouts(AgentTimeouts changed) {
+    agentTimeouts = changed;
   }
 
   public Configuration configuration() {

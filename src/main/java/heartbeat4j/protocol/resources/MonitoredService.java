@@ -271,7 +271,8 @@ final class MonitoredService {
       return result.describeForLog(Verb.STATUS);
     }
     if (result.timedOut()) {
-      return "its status call timed out after " + Formats.seconds(monitor.timeout());
+      Duration limit = result.raisedLimit().orElse(monitor.timeout());
+      return "its status call timed out after " + Formats.seconds(limit);
     }
     String line = result.outputLine().isEmpty() ? result.errorLine() : result.outputLine();
     String shown = ScriptText.truncate(line, DETAIL_MAX);

@@ -4,7 +4,9 @@ import static heartbeat4j.protocol.model.Invariants.check;
 
 import heartbeat4j.protocol.model.Notice;
 import heartbeat4j.protocol.model.ScriptText;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * How a script run ended. In its two single lines, the runner {@linkplain ScriptText marks} the
@@ -16,6 +18,7 @@ import java.util.List;
  * @param errorLine the last line of its standard error or why it could not be run; may be empty
  * @param outputLine the last line of its standard output, for messages; may be empty
  * @param errorOutput the printable lines that explain a failure; bounded by the runner
+ * @param raisedLimit the time limit, if the script was given more than the call had asked for
  */
 public record ScriptResult(
     int exitCode,
@@ -23,7 +26,8 @@ public record ScriptResult(
     String output,
     String errorLine,
     String outputLine,
-    List<String> errorOutput) {
+    List<String> errorOutput,
+    Optional<Duration> raisedLimit) {
   /** The shell's exit code for a command that could not be executed. */
   public static final int NOT_EXECUTED = 126;
 
@@ -36,6 +40,16 @@ public record ScriptResult(
   public ScriptResult {
     check(exitCode >= 0 && exitCode <= 255, "exit code %d", exitCode);
     errorOutput = List.copyOf(errorOutput);
+  }
+
+  public ScriptResult(
+      int exitCode,
+      boolean timedOut,
+      String output,
+      String errorLine,
+      String outputLine,
+      List<String> errorOutput) {
+    this(exitCode, timedOut, output, errorLine, outputLine, errorOutput, Optional.empty());
   }
 
   /** A result whose texts come from the daemon itself. */
@@ -57,6 +71,11 @@ public record ScriptResult(
    */
   public static ScriptResult deviceInUse(String holder) {
     return new ScriptResult(DEVICE_IN_USE, true, "", holder);
+  }
+
+  public ScriptResult withRaisedLimit(Duration limit) {
+    return new ScriptResult(
+        exitCode, timedOut, output, errorLine, outputLine, errorOutput, Optional.of(limit));
   }
 
   public boolean wasNotRun() {
