@@ -141,7 +141,8 @@ class ArchitectureTest {
       tools.report                    protocol.* linux config.* balancer.config daemon.control \
                                       daemon.config tools.common tools.remote
       tools.agent                     protocol.* linux.* config.diagnostics config.* \
-                                      daemon.control.* daemon.config tools.common tools.remote
+                                      daemon.control.* daemon.config daemon.health daemon.resource \
+                                      tools.common tools.remote
       tools.cluster                   protocol.* linux config.diagnostics config.* \
                                       daemon.control.* tools.*
       tools                           protocol.model.status linux daemon.control.* daemon.config \

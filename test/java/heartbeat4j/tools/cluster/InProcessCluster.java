@@ -15,7 +15,9 @@ import heartbeat4j.protocol.model.step.LoadedChange;
 import heartbeat4j.tools.agent.DaemonView;
 import heartbeat4j.tools.agent.FileStore;
 import heartbeat4j.tools.agent.HostInspection;
+import heartbeat4j.tools.agent.LocalNodeChecks;
 import heartbeat4j.tools.agent.LocalNodeFiles;
+import heartbeat4j.tools.agent.NodeChecks;
 import heartbeat4j.tools.agent.NodeControl;
 import heartbeat4j.tools.agent.NodeFile;
 import heartbeat4j.tools.agent.NodeFiles;
@@ -51,6 +53,7 @@ final class InProcessCluster {
 
   private static final Set<String> ADDED_AFTER_42 =
       Set.of(
+          "compare",
           "tryReload",
           "removalObstacle",
           "history",
@@ -77,6 +80,7 @@ final class InProcessCluster {
 
   int callsUntilLoss;
   GroupStatus groupState = GroupStatus.RUNNING;
+  List<DaemonView.MonitorResult> monitorResults = List.of();
   private boolean querying;
 
   InProcessCluster(Path root) {
@@ -125,9 +129,11 @@ final class InProcessCluster {
     if (host(node).refusesLogin) {
       throw new NodeException(node + ": cannot log in");
     }
+    LocalNodeFiles files = new LocalNodeFiles(host(node).paths);
     Services services =
         new Services()
-            .with(NodeFiles.class, new LocalNodeFiles(host(node).paths))
+            .with(NodeFiles.class, files)
+            .with(NodeChecks.class, new LocalNodeChecks(host(node).paths, files))
             .with(NodeControl.class, host(node))
             .with(HostInspection.class, host(node).inspection)
             .with(UdpProbe.class, host(node))
@@ -318,7 +324,8 @@ final class InProcessCluster {
                   .toList(),
               reportsOutdated,
               false,
-              List.of()));
+              List.of(),
+              monitorResults));
     }
 
     @Override

@@ -10,6 +10,7 @@ import heartbeat4j.linux.process.OperatorCommands;
 import heartbeat4j.linux.process.ScriptRunner;
 import heartbeat4j.protocol.model.resource.JobId;
 import heartbeat4j.protocol.model.resource.ScriptResult;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -54,9 +55,33 @@ public final class ApplicationChecks implements AutoCloseable {
   /** Created for the first URL. */
   private Optional<CheckSupervisor> supervisor = Optional.empty();
 
-  public ApplicationChecks(ScriptRunner runner, DirectorLog log) {
+  ApplicationChecks(ScriptRunner runner, DirectorLog log) {
     this.runner = runner;
     this.log = log;
+  }
+
+  /** Runs a check outside the daemon, before it is loaded, and waits for its result. */
+  public static ScriptResult runOnce(
+      ApplicationCheck check,
+      Map<String, String> environment,
+      Duration timeout,
+      Path workingDirectory,
+      Path outputDirectory) {
+    ScriptRunner runner = new ScriptRunner(workingDirectory, outputDirectory);
+    try (ApplicationChecks checks = new ApplicationChecks(runner, (_, _) -> {})) {
+      ScriptResult result = checks.runAndWait(new JobId(1), check, environment, timeout);
+      // The first request of a JVM is slow, which a monitor tolerates too.
+      return result.succeeded() || check instanceof ApplicationCheck.Command
+          ? result
+          : checks.runAndWait(new JobId(2), check, environment, timeout);
+    }
+  }
+
+  private ScriptResult runAndWait(
+      JobId job, ApplicationCheck check, Map<String, String> environment, Duration timeout) {
+    CompletableFuture<ScriptResult> result = new CompletableFuture<>();
+    run(job, check, environment, timeout, result::complete);
+    return result.join();
   }
 
   /**
@@ -64,7 +89,7 @@ public final class ApplicationChecks implements AutoCloseable {
    *
    * @param whenDone called exactly once, on any thread
    */
-  public void run(
+  void run(
       JobId job,
       ApplicationCheck check,
       Map<String, String> environment,

@@ -244,13 +244,8 @@ final class ClusterProblems {
     return new StatusProblem(Code.CHECK_FAILING, WARNING, check.name(), text);
   }
 
-  /** A monitor is named after a resource of its one group, with long arguments truncated. */
   private static boolean isMonitorOf(HealthCheckStatus check, GroupView group) {
-    String name = check.name();
-    return check.groups().equals(List.of(group.name()))
-        && group.resources().stream()
-            .map(StatusDocument.ResourceView::text)
-            .anyMatch(it -> name.contains("::") ? it.startsWith(name) : it.equals(name));
+    return group.resources().stream().anyMatch(it -> check.isMonitorOf(group.name(), it.text()));
   }
 
   private void addSettingsIgnored(String node) {

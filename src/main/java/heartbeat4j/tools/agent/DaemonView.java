@@ -1,10 +1,15 @@
 package heartbeat4j.tools.agent;
 
+import heartbeat4j.protocol.model.resource.ResourceStatus;
 import heartbeat4j.protocol.model.status.Finding;
 import heartbeat4j.protocol.model.status.GroupStatus;
+import heartbeat4j.protocol.model.status.HealthCheckStatus;
 import heartbeat4j.protocol.model.status.MemberObstacle;
 import heartbeat4j.protocol.model.status.NodeStatus;
 import heartbeat4j.protocol.model.status.StatusDocument;
+import heartbeat4j.protocol.model.status.StatusDocument.GroupView;
+import heartbeat4j.protocol.model.status.StatusDocument.ResourceView;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,6 +24,7 @@ import java.util.stream.Stream;
  * @param outdated whether this node knows that it has missed a change; false before 4.4.0
  * @param busy whether a group is starting or stopping
  * @param problems all problems of {@code ha status}, each with its remedy
+ * @param monitors the monitored resources; null from a node before 4.4.0
  */
 public record DaemonView(
     List<String> members,
@@ -28,11 +34,30 @@ public record DaemonView(
     List<String> differences,
     boolean outdated,
     boolean busy,
-    List<String> problems) {
+    List<String> problems,
+    List<MonitorResult> monitors) {
   /** A group, its state in the cluster, and the nodes on which it has that state. */
   public record Placed(String name, GroupStatus state, List<String> nodes) {}
 
-  static DaemonView of(StatusDocument status) {
+  /**
+   * The last regular check of a resource on this node.
+   *
+   * @param failing it has failed often enough to count
+   * @param reportsRunning the last call, which may be more recent, has found nothing wrong
+   * @param ageMillis the greatest value if there is no result
+   * @param restarts describes the restarts of its group's resources
+   */
+  public record MonitorResult(
+      String group,
+      String resource,
+      boolean passed,
+      boolean failing,
+      boolean reportsRunning,
+      long ageMillis,
+      String text,
+      List<String> restarts) {}
+
+  public static DaemonView of(StatusDocument status) {
     List<StatusDocument.Node> members =
         status.nodes().stream().filter(it -> !it.isPingNode()).toList();
     Map<String, Long> silent = new TreeMap<>();
@@ -64,7 +89,44 @@ public record DaemonView(
         Stream.concat(
                 status.problems().stream().map(it -> it.text() + "; next: " + it.nextStep()),
                 status.settled() ? Stream.empty() : Stream.of("in transition: " + status.phase()))
-            .toList());
+            .toList(),
+        status.groups().stream().flatMap(it -> monitorResults(status, it)).toList());
+  }
+
+  private static Stream<MonitorResult> monitorResults(StatusDocument status, GroupView group) {
+    List<String> restarts =
+        status.findings(Finding.Kind.RESTARTED).stream()
+            .filter(it -> it.subject().equals(group.name()))
+            .map(Finding::text)
+            .toList();
+    return group.resources().stream()
+        .flatMap(
+            resource ->
+                status.checks().stream()
+                    .filter(it -> it.isMonitorOf(group.name(), resource.text()))
+                    .max(Comparator.comparingInt(it -> it.name().length()))
+                    .stream()
+                    .map(it -> toResult(group.name(), resource, it, restarts)));
+  }
+
+  /** A restart sets the state to passing, and keeps the failed result until the next check. */
+  private static MonitorResult toResult(
+      String group, ResourceView resource, HealthCheckStatus check, List<String> restarts) {
+    long age = check.resultAgeMillis().orElse(Long.MAX_VALUE);
+    boolean afterRestart = restarts.isEmpty() || age < check.sinceMillis().orElse(0);
+    boolean running = resource.lastRun().equals(ResourceStatus.RUNNING.text());
+    return new MonitorResult(
+        group,
+        resource.text(),
+        check.state() == HealthCheckStatus.State.PASSING
+            && check.streak() == 0
+            && running
+            && afterRestart,
+        check.isFailing(),
+        running,
+        age,
+        check.describeLastResult(),
+        restarts);
   }
 
   private static Placed toPlaced(StatusDocument.GroupView group) {

@@ -28,6 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -178,9 +179,13 @@ public final class LocalNodeFiles implements NodeFiles, Closeable {
 
   @Override
   public Validation validate(Map<String, NodeFile> files) {
+    return withStaged(files, validator::validate);
+  }
+
+  /** Gives the reader a function from each path to the file that would replace it, or to itself. */
+  <T> T withStaged(Map<String, NodeFile> files, Function<UnaryOperator<Path>, T> reader) {
     Path stage = workspace.resolve("staged");
-    Map<Path, NodeFile> changed = new LinkedHashMap<>();
-    changedOf(files).forEach((name, file) -> changed.put(ByteText.resolve(directory, name), file));
+    Map<Path, NodeFile> changed = changedPaths(files);
     UnaryOperator<Path> staged =
         path ->
             isReplacedOrCreated(path.normalize(), changed.keySet())
@@ -189,7 +194,7 @@ public final class LocalNodeFiles implements NodeFiles, Closeable {
     deleteTree(stage);
     try {
       changed.forEach((path, file) -> stage(path, file, staged));
-      return validator.validate(staged);
+      return reader.apply(staged);
     } finally {
       deleteTree(stage);
     }
@@ -217,7 +222,13 @@ public final class LocalNodeFiles implements NodeFiles, Closeable {
     }
   }
 
-  private Map<String, NodeFile> changedOf(Map<String, NodeFile> files) {
+  private Map<Path, NodeFile> changedPaths(Map<String, NodeFile> files) {
+    Map<Path, NodeFile> changed = new LinkedHashMap<>();
+    changedOf(files).forEach((name, file) -> changed.put(ByteText.resolve(directory, name), file));
+    return changed;
+  }
+
+  Map<String, NodeFile> changedOf(Map<String, NodeFile> files) {
     Map<String, NodeFile> changed = new TreeMap<>(files);
     changed.entrySet().removeIf(it -> store.read(it.getKey()).equals(it.getValue()));
     return changed;
@@ -315,10 +326,8 @@ public final class LocalNodeFiles implements NodeFiles, Closeable {
     Path preview = workspace.resolve("preview");
     deleteTree(preview);
     hasPreview = true;
-    Map<Path, NodeFile> replaced = new LinkedHashMap<>();
-    changedOf(files).forEach((name, file) -> replaced.put(ByteText.resolve(directory, name), file));
     try {
-      mirror(directory, preview, replaced);
+      mirror(directory, preview, changedPaths(files));
     } catch (IOException e) {
       throw FileStore.failure("write", preview, e);
     }
@@ -326,8 +335,7 @@ public final class LocalNodeFiles implements NodeFiles, Closeable {
   }
 
   /** Links to everything that stays as it is. */
-  private static void mirror(Path original, Path copy, Map<Path, NodeFile> replaced)
-      throws IOException {
+  static void mirror(Path original, Path copy, Map<Path, NodeFile> replaced) throws IOException {
     if (replaced.containsKey(original)) {
       FileStore.write(copy, replaced.get(original));
       return;
@@ -360,7 +368,7 @@ public final class LocalNodeFiles implements NodeFiles, Closeable {
     store.createDirectoriesAbove(name, templates);
   }
 
-  private static void deleteTree(Path root) {
+  static void deleteTree(Path root) {
     if (!Files.exists(root, LinkOption.NOFOLLOW_LINKS)) {
       return;
     }

@@ -13,7 +13,8 @@ import picocli.CommandLine.Option;
     description = {
       "Copy this node's configuration to all nodes, and reload them.",
       "Reaches the nodes with ssh, shows the differences and the plan, and validates"
-          + " the files on every node first. If a node refuses, all return to their"
+          + " the files on every node first. It also inspects new resources and tries new"
+          + " checks. If a node refuses, all return to their"
           + " previous files. A node that has missed a change gets the newer files"
           + " instead of overwriting them."
     })

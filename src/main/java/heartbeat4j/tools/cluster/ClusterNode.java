@@ -7,6 +7,7 @@ import heartbeat4j.tools.agent.AppliedFiles;
 import heartbeat4j.tools.agent.DaemonView;
 import heartbeat4j.tools.agent.FileHistory;
 import heartbeat4j.tools.agent.HostInspection;
+import heartbeat4j.tools.agent.NodeChecks;
 import heartbeat4j.tools.agent.NodeControl;
 import heartbeat4j.tools.agent.NodeDirectory;
 import heartbeat4j.tools.agent.NodeFile;
@@ -37,6 +38,7 @@ final class ClusterNode {
   final NodeNetwork network;
   final UdpProbe probe;
   final HostInspection inspection;
+  final NodeChecks checks;
   private final HaCommands commands;
 
   /** The files before the present step, to which a rollback returns. */
@@ -73,6 +75,7 @@ final class ClusterNode {
     control = session.service(NodeControl.class);
     probe = session.service(UdpProbe.class);
     inspection = session.service(HostInspection.class);
+    checks = session.service(NodeChecks.class);
     commands = session.service(HaCommands.class);
     network = control.network();
     if (!network.name().equals(name)) {

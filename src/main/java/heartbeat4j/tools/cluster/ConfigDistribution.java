@@ -50,13 +50,14 @@ record ConfigDistribution(Coordinator coordinator, Set<Mode> modes) {
     ConfigSource.requireCompatibleKeys(source, nodes);
     MemberRepair.completeLinks(nodes);
     Rollout rollout = new Rollout(coordinator, nodes);
-    review(rollout, nodes, offline, risks);
+    ChangeTrial trial = new ChangeTrial(coordinator, nodes);
+    review(rollout, trial, nodes, offline, risks);
     if (has(Mode.DRY_RUN)) {
       coordinator.print("Dry run: nothing was changed");
       return;
     }
     coordinator.confirm();
-    rollOut(rollout, nodes, offline);
+    rollOut(rollout, trial, nodes, offline);
   }
 
   private boolean has(Mode mode) {
@@ -109,7 +110,11 @@ record ConfigDistribution(Coordinator coordinator, Set<Mode> modes) {
   }
 
   private void review(
-      Rollout rollout, List<ClusterNode> nodes, OfflineMembers offline, List<String> risks) {
+      Rollout rollout,
+      ChangeTrial trial,
+      List<ClusterNode> nodes,
+      OfflineMembers offline,
+      List<String> risks) {
     offline.printEditOfOnlyNode();
     rollout.printDifferences();
     if (nodes.stream().allMatch(it -> it.changedFiles().isEmpty())) {
@@ -117,6 +122,12 @@ record ConfigDistribution(Coordinator coordinator, Set<Mode> modes) {
     }
     offline.requireMajority(validate(rollout, nodes, risks));
     risks.addAll(new ChangeReview(coordinator, nodes).run());
+    if (has(Mode.UNDO)) {
+      // An undo is the way out of a bad change, which may be the reason why a check fails.
+      trial.run().forEach(it -> coordinator.print("warning: " + it));
+    } else {
+      risks.addAll(trial.run());
+    }
     coordinator.refuseUnlessForced(risks, has(Mode.FORCE));
     printPlan();
     nodes.stream()
@@ -168,7 +179,8 @@ record ConfigDistribution(Coordinator coordinator, Set<Mode> modes) {
     coordinator.print("");
   }
 
-  private void rollOut(Rollout rollout, List<ClusterNode> nodes, OfflineMembers offline) {
+  private void rollOut(
+      Rollout rollout, ChangeTrial trial, List<ClusterNode> nodes, OfflineMembers offline) {
     List<ClusterNode> running = nodes.stream().filter(it -> it.daemon.isPresent()).toList();
     if (has(Mode.UNDO)) {
       rollout.runAsUndo();
@@ -178,7 +190,7 @@ record ConfigDistribution(Coordinator coordinator, Set<Mode> modes) {
     }
     try {
       if (!running.isEmpty()) {
-        new Convergence(coordinator, running).awaitAgreement();
+        new Convergence(coordinator, running).awaitAgreementAndPassOf(trial.touchedMonitors());
       }
     } catch (NodeException e) {
       StringJoiner report = new StringJoiner("\n").add(e.getMessage());

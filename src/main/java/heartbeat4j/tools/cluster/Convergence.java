@@ -3,6 +3,7 @@ package heartbeat4j.tools.cluster;
 import heartbeat4j.protocol.model.status.GroupStatus;
 import heartbeat4j.protocol.model.status.OpenEnum;
 import heartbeat4j.tools.agent.DaemonView;
+import heartbeat4j.tools.agent.NodeChecks;
 import heartbeat4j.tools.remote.NodeException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -51,6 +52,11 @@ final class Convergence {
 
   /** Waits until the nodes exchange heartbeats, agree and run the groups; prints the status. */
   void awaitAgreement() {
+    awaitAgreementAndPassOf(List.of());
+  }
+
+  /** As {@link #awaitAgreement}, and these monitors must pass too. */
+  void awaitAgreementAndPassOf(List<NodeChecks.Monitored> monitors) {
     coordinator.print("Waiting until the nodes agree and the groups run");
     requireContactWithStartedNodes();
     await(
@@ -62,6 +68,7 @@ final class Convergence {
                     waitingGroups(view))
                 .flatMap(it -> it),
         "the new files are in effect; correct the cause, and run the command again");
+    new MonitorWait(coordinator, nodes).await(monitors);
     for (int polls = 0; polls < WARNING_POLLS_MAX && reportsProblems(nodes.getFirst()); polls++) {
       coordinator.pause();
     }

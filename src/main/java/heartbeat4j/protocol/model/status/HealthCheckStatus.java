@@ -71,6 +71,12 @@ public record HealthCheckStatus(
     return groups.isEmpty() || groups.contains(group);
   }
 
+  /** A monitor is named after a resource of its one group, with long arguments truncated. */
+  public boolean isMonitorOf(String group, String resource) {
+    return groups.equals(List.of(group))
+        && (name.contains("::") ? resource.startsWith(name) : resource.equals(name));
+  }
+
   public boolean isFailing() {
     return passing.equals(Optional.of(false));
   }
