@@ -45,6 +45,7 @@ final class UnitDisturbances {
     anAbsentSystemdIsAwaited();
     aFullDiskChangesNoResult();
     aScriptOnRhelIsJudgedByItsUnit();
+    onlyAnActiveUnitStandsInForAMissingScript();
   }
 
   private void aReloadIsHealthyAndMayBeInterrupted() {
@@ -161,6 +162,13 @@ final class UnitDisturbances {
     assertEquals(ResourceStatus.FAILED, monitor("--init /etc/init.d/vendor"));
     succeed("$0 --init /etc/init.d/vendor stop");
     assertEquals(ResourceStatus.STOPPED, monitor("--init /etc/init.d/vendor"));
+  }
+
+  private void onlyAnActiveUnitStandsInForAMissingScript() {
+    assertEquals(ResourceStatus.UNKNOWN, monitor("--if-active plain.service"));
+    assertFalse(result("$0 --if-active plain.service stop").succeeded());
+
+    succeed("systemctl start plain && $0 --if-active plain.service stop");
   }
 
   private ResourceStatus monitor(String arguments) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
@@ -24,6 +25,16 @@ class RouteScriptIT extends ScriptNetwork {
     shell(
         "ip route add default via 198.51.100.1; ip -6 route add default via"
             + " 2001:db8::1; ip rule add from 192.0.2.5 table 7 priority 9");
+  }
+
+  @Test
+  void withoutTheProgramIpTheRouteCountsNeitherAsGoneNorAsRemoved() throws Exception {
+    assertExit(0, DEFAULT, "start");
+    environment = new HashMap<>(environment);
+    environment.putAll(ScriptCall.installStub(directory, "ip", "exit 127"));
+
+    assertExit(4, DEFAULT, "status");
+    assertExit(4, DEFAULT, "stop");
   }
 
   @ParameterizedTest

@@ -205,7 +205,7 @@ public final class ResourceExecutor implements AutoCloseable {
   }
 
   private void runAdapterOrFail(Action.RunScript job, String missing) {
-    Optional<Command> adapter = adapters.agentOrUnitCommand(job.resource());
+    Optional<Command> adapter = adapters.agentOrUnitCommand(job.resource(), job.verb());
     if (adapter.isPresent()) {
       runAgentOrUnit(new Call(job, adapter.get(), false, false));
       return;
@@ -294,6 +294,7 @@ public final class ResourceExecutor implements AutoCloseable {
                 job.limit(),
                 result -> {
                   failures.recordResult(context.now(), job, result);
+                  adapters.recordResult(job.resource(), call.command(), job.verb(), result);
                   whenDone.accept(
                       job.equals(call.job()) ? result : result.withRaisedLimit(job.limit()));
                 });
