@@ -25,10 +25,11 @@ class SnoopingSwitchIT {
               "mcast6 eth0 ff12::1:2 695 1 0",
               "mcast6 eth0 ff15::1:3 696 1 0");
       probe.await("started");
-      await("the switch learns the groups", bridge, () -> {}, GROUPS.size());
+      Runnable heartbeat = () -> probe.send("heartbeat");
+      await("the switch learns the groups", bridge, heartbeat, GROUPS.size());
       await("the switch forgets the groups", bridge, () -> {}, 0);
 
-      await("the groups are back", bridge, () -> probe.send("heartbeat"), GROUPS.size());
+      await("the groups are back", bridge, heartbeat, GROUPS.size());
     }
   }
 
