@@ -39,7 +39,8 @@ jobs:
       # The tests use Debian 12's packages, including its Heartbeat.
       image: debian:12
       # The live tests create namespaces and mounts, and need an init that reaps killed daemons.
-      options: --privileged --init
+      # Some also limit processes, and a private cgroup namespace has no controller for that.
+      options: --privileged --init --cgroupns=host
     env:
       LANG: C.UTF-8
     steps:
@@ -68,7 +69,7 @@ jobs:
         run: test ! -s target/skipped-tests.txt
       - name: Keep the test reports
         if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: test-reports-${{ matrix.part }}
           path: target/*-reports

@@ -34,7 +34,7 @@ jobs:
         run: mvn test -Dtest='${{ matrix.test }}#newSeedsPass' ${{ matrix.amount }}
       - name: Keep the test reports
         if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: test-reports-${{ matrix.test }}
           path: target/surefire-reports
