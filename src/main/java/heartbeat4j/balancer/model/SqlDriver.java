@@ -19,7 +19,7 @@ public record SqlDriver(
           Optional.of(
               new SqlDriver(
                   DIRECTORY + "mariadb-java-client.jar",
-                  "apt install libmariadb-java",
+                  "install MariaDB's JDBC driver at this path (Debian package: libmariadb-java)",
                   "org.mariadb.jdbc.Driver",
                   "jdbc:mariadb://%s/%s?allowPublicKeyRetrieval=true",
                   "SELECT 1"));
@@ -27,7 +27,8 @@ public record SqlDriver(
           Optional.of(
               new SqlDriver(
                   DIRECTORY + "postgresql.jar",
-                  "apt install libpostgresql-jdbc-java",
+                  "install PostgreSQL's JDBC driver at this path"
+                      + " (Debian package: libpostgresql-jdbc-java)",
                   "org.postgresql.Driver",
                   "jdbc:postgresql://%s/%s?gssEncMode=disable",
                   "SELECT 1"));
