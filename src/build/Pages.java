@@ -99,6 +99,11 @@ public final class Pages {
     for (String file : FILES.keySet()) {
       write(file, 5, manualPage(file, FILES.get(file), file));
     }
+    write("cl_respawn", 1, heartbeatCommand("cl_respawn", "restart a program whenever it exits"));
+    write(
+        "ha_propagate",
+        8,
+        heartbeatCommand("ha_propagate", "copy ha.cf and authkeys to the other nodes"));
     write(
         "ha-guarantees",
         7,
@@ -257,6 +262,17 @@ public final class Pages {
         Directive.all().forEach(directive -> directive(directive, page));
         MarkdownPage.write(parts[2], page);
       }
+    };
+  }
+
+  /** The page of a command that is a script, from its section of the manual. */
+  private static Content heartbeatCommand(String name, String brief) {
+    return page -> {
+      page.section("NAME");
+      page.line(ManPage.escape(name) + " \\- " + ManPage.escape(brief));
+      page.section("DESCRIPTION");
+      String text = Files.readString(MANUAL.resolve("compatibility-with-heartbeat-3.md"));
+      MarkdownPage.write(text.split("\n## " + name + "\n")[1].split("\n## ")[0], page);
     };
   }
 

@@ -1,6 +1,8 @@
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.stream.Stream;
 import org.apache.commons.codec.digest.DigestUtils;
@@ -24,6 +26,8 @@ public final class ReleaseFiles {
     InstallArchive.write(info, tree, dist);
     Sbom.write(info, tree, target.resolve("bom.json"), dist);
     writeChecksums(dist);
+    RuntimeAge.warnIfOutdated(
+        target.resolve("runtime/legal/jdk-release"), LocalDate.now(ZoneOffset.UTC));
   }
 
   private static void writeChecksums(Path dist) throws IOException {

@@ -37,6 +37,7 @@ final class Sbom {
     Sbom sbom = new Sbom(bom, tree);
     bom.getAsJsonArray("components").forEach(it -> sbom.markIfTrimmed(it.getAsJsonObject()));
     sbom.addRuntime(info);
+    sbom.addTimeAndSupplier(info);
     // The plugin's number is the same for all runtimes and architectures.
     UUID serial = UUID.nameUUIDFromBytes(bom.toString().getBytes(UTF_8));
     bom.addProperty("serialNumber", "urn:uuid:" + serial);
@@ -47,8 +48,7 @@ final class Sbom {
     String jar = library.get("name").getAsString() + "-" + library.get("version").getAsString();
     Optional<byte[]> trimmed = content("lib/" + jar + "-trimmed.jar");
     if (trimmed.isPresent()) {
-      String hashes = "[{'alg': 'SHA-256', 'content': '%s'}]";
-      library.add("hashes", json(hashes, DigestUtils.sha256Hex(trimmed.get())));
+      library.add("hashes", hashes(trimmed.get()));
       library.add("pedigree", json("{'notes': 'A subset of the unmodified classes.'}"));
     }
   }
@@ -74,6 +74,7 @@ final class Sbom {
     JsonObject runtime =
         json(component, purl, version, jdk.getProperty("JAVA_VERSION")).getAsJsonObject();
     runtime.addProperty("publisher", jdk.getProperty("IMPLEMENTOR"));
+    runtime.add("components", runtimeFiles());
     bom.getAsJsonArray("components").add(runtime);
 
     JsonElement product =
@@ -85,6 +86,32 @@ final class Sbom {
       }
     }
     dependencies.add(json("{'ref': '%s', 'dependsOn': []}", purl));
+  }
+
+  /** The runtime is a directory, so its files have the hashes. */
+  private JsonArray runtimeFiles() {
+    JsonArray files = new JsonArray();
+    for (StagedTree.Entry entry : tree) {
+      if (entry instanceof StagedTree.File file && file.path().startsWith(HOME + "runtime/")) {
+        JsonObject component =
+            json("{'type': 'file', 'name': '%s'}", file.path()).getAsJsonObject();
+        component.add("hashes", hashes(file.content()));
+        files.add(component);
+      }
+    }
+    return files;
+  }
+
+  private void addTimeAndSupplier(PackageInfo info) {
+    JsonObject metadata = bom.getAsJsonObject("metadata");
+    metadata.addProperty("timestamp", info.time().toString());
+    JsonObject supplier = new JsonObject();
+    supplier.addProperty("name", info.maintainer().replaceFirst(" *<.*", ""));
+    metadata.add("supplier", supplier);
+  }
+
+  private static JsonElement hashes(byte[] content) {
+    return json("[{'alg': 'SHA-256', 'content': '%s'}]", DigestUtils.sha256Hex(content));
   }
 
   private Optional<byte[]> content(String name) {

@@ -86,7 +86,14 @@ class HelpIT {
       assertTrue(names.contains("/" + command.getFileName() + "."), command + ": " + names);
     }
     for (String name :
-        List.of("ha-status.8", "ha.cf.5", "haresources.5", "authkeys.5", "ha-guarantees.7")) {
+        List.of(
+            "ha-status.8",
+            "ha.cf.5",
+            "haresources.5",
+            "authkeys.5",
+            "ha-guarantees.7",
+            "cl_respawn.1",
+            "ha_propagate.8")) {
       assertTrue(names.contains("/" + name + ".gz"), name + ": " + names);
     }
     // Warnings come on standard error, which is all that is left.
