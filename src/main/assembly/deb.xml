@@ -77,6 +77,8 @@
       </includes>
       <excludes>
         <exclude>resource.d/address-functions.sh</exclude>
+        <!-- Older versions of drbd-utils own this path. Without them, the daemon runs its own copy. -->
+        <exclude>resource.d/drbddisk</exclude>
       </excludes>
       <fileMode>0755</fileMode>
       <directoryMode>0755</directoryMode>

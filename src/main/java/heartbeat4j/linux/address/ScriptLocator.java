@@ -4,6 +4,7 @@ import heartbeat4j.linux.ByteText;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Finds the script of a resource: resource.d first, then init.d. */
@@ -41,8 +42,21 @@ public final class ScriptLocator {
         .filter(file -> Files.isRegularFile(file) && Files.isExecutable(file))
         .findFirst()
         .map(addressScripts::bundledIfSuperseded)
+        .or(() -> bundledFallback(name, addressScripts))
         .<Located>map(Located.Found::new)
         .orElseGet(() -> new Located.Missing(describeMissing(name, candidates)));
+  }
+
+  /**
+   * The bundled script to run if the host has none of that name. The packages cannot install
+   * drbddisk in /etc/ha.d/resource.d, because older versions of drbd-utils own that path.
+   */
+  public static Optional<Path> bundledFallback(String name, AddressScripts scripts) {
+    return scripts
+        .bundled()
+        .filter(_ -> name.equals("drbddisk"))
+        .map(directory -> directory.resolve(name))
+        .filter(Files::isExecutable);
   }
 
   private static String describeMissing(String name, List<Path> candidates) {
