@@ -34,7 +34,11 @@ final class RpmPackage {
   private static final List<String> OWNED_DIRECTORIES =
       List.of(
           "/etc/ha.d",
+          "/etc/ufw",
           "/usr/lib/heartbeat4j",
+          "/usr/lib/systemd/system/docker-.scope.d",
+          "/usr/lib/systemd/system/libpod-.scope.d",
+          "/usr/lib/systemd/system/machine-.scope.d",
           "/usr/libexec/heartbeat",
           "/usr/share/doc/heartbeat4j",
           "/usr/share/heartbeat");
@@ -71,6 +75,23 @@ final class RpmPackage {
           "perl(lib)",
           "resource-agents");
 
+  /**
+   * The stop of a resource may need these, so rpm must remove them after this package. They cannot
+   * be requirements: resource-agents is in a repository that a host may lack.
+   */
+  private static final List<String> NEEDED_FOR_REMOVAL =
+      List.of("curl", "nftables", "resource-agents");
+
+  // The header tags of a spec file's OrderWithRequires, which the library does not name.
+  private static final int ORDER_NAME = 5035;
+  private static final int ORDER_VERSION = 5036;
+  private static final int ORDER_FLAGS = 5037;
+
+  /** RPMSENSE_SCRIPT_PREUN. */
+  private static final int FOR_PREUN = 1 << 11;
+
+  private static final String COPYRIGHT = "/usr/share/doc/heartbeat4j/copyright";
+
   private final PackageInfo info;
   private final RpmBuilder rpm;
 
@@ -90,7 +111,11 @@ final class RpmPackage {
       writer.addDependencies();
       writer.addScriptlets();
       writer.addFiles(tree);
-      rpm.setHeaderCustomizer(writer::addTimeAndChangelog);
+      rpm.setHeaderCustomizer(
+          header -> {
+            writer.addTimeAndChangelog(header);
+            addRemovalOrder(header);
+          });
       rpm.build();
     }
   }
@@ -149,6 +174,8 @@ final class RpmPackage {
   private static Set<FileFlags> flags(String path) {
     if (path.startsWith("/etc/")) {
       return EnumSet.of(FileFlags.CONFIGURATION, FileFlags.NOREPLACE);
+    } else if (path.equals(COPYRIGHT)) {
+      return EnumSet.of(FileFlags.LICENSE);
     } else if (path.startsWith("/usr/share/doc/") || path.startsWith("/usr/share/man/")) {
       return EnumSet.of(FileFlags.DOC);
     }
@@ -170,5 +197,12 @@ final class RpmPackage {
     String author = info.maintainer() + " - " + rpm.getVersion();
     header.putStringArray(RpmTag.CHANGELOG_AUTHOR, author);
     header.putStringArray(RpmTag.CHANGELOG_TEXT, "- " + PackageInfo.CHANGES);
+  }
+
+  private static void addRemovalOrder(Header<RpmTag> header) {
+    header.putStringArray(ORDER_NAME, NEEDED_FOR_REMOVAL.toArray(String[]::new));
+    header.putStringArray(
+        ORDER_VERSION, NEEDED_FOR_REMOVAL.stream().map(_ -> "").toArray(String[]::new));
+    header.putInt(ORDER_FLAGS, NEEDED_FOR_REMOVAL.stream().mapToInt(_ -> FOR_PREUN).toArray());
   }
 }

@@ -15,11 +15,22 @@ export JAVA_HOME
 # Runs whenever the files have been unpacked.
 prepare_host() {
     mkdir -p /var/lib/heartbeat
-    getent group haclient >/dev/null || groupadd --system haclient
+    getent group haclient >/dev/null || add_account group --gid groupadd --system haclient
     getent passwd hacluster >/dev/null ||
-        useradd --system --no-create-home --home-dir /var/lib/heartbeat --shell /bin/false \
-            --gid haclient --comment "Heartbeat System Account" hacluster
+        add_account passwd --uid useradd --system --no-create-home --home-dir /var/lib/heartbeat \
+            --shell /bin/false --gid haclient --comment "Heartbeat System Account" hacluster
     reload_units
+}
+
+# add_account DATABASE OPTION COMMAND...: the RHEL family reserves the ID 189 for both accounts.
+add_account() {
+    database=$1 id_option=$2
+    shift 2
+    if [ -e /etc/redhat-release ] && ! getent "$database" 189 >/dev/null; then
+        "$@" "$id_option" 189
+    else
+        "$@"
+    fi
 }
 
 # The start does not wait for the caches, because the node may be replacing Heartbeat 3.
@@ -44,7 +55,23 @@ finish_upgrade() {
 
 # Fails if the daemon cannot be stopped; its files must then stay.
 prepare_removal() {
-    control_service stop && rm -rf "$home"/lib/*.aot*
+    control_service stop || return
+    keep_firewalld_service
+    rm -rf "$home"/lib/*.aot*
+}
+
+# If its configuration names a service that it does not know, firewalld discards all of it at its
+# next start.
+keep_firewalld_service() {
+    definition=/etc/firewalld/services/heartbeat.xml
+    [ ! -e $definition ] || return 0
+    grep -Rqs --include='*.xml' -E "(name|service) *= *[\"']heartbeat[\"']" /etc/firewalld || return 0
+    if install -D -m 644 /usr/lib/firewalld/services/heartbeat.xml $definition; then
+        echo "firewalld still uses the service heartbeat, so its definition stays in $definition."
+    else
+        echo "firewalld still uses the service heartbeat, and will not start properly without it."
+    fi
+    echo "To close the port, run for each zone: firewall-cmd --permanent --zone=ZONE --remove-service=heartbeat"
 }
 
 reload_units() {

@@ -195,7 +195,7 @@ delete_file() {
     rm -f "$path"
     # Only heartbeat4j's own directories are deleted once they are empty.
     path=${path%/*}
-    while case $path in */heartbeat* | /etc/ha.d/*) rmdir "$path" 2>/dev/null ;; *) false ;; esac do
+    while case $path in */heartbeat* | /etc/ha.d/* | *.scope.d) rmdir "$path" 2>/dev/null ;; *) false ;; esac do
         path=${path%/*}
     done
 }

@@ -33,6 +33,13 @@ class PackageIT {
             apiauth dopd gid=haclient uid=hacluster\
             """;
 
+  /** The zone that the manual's firewall-cmd writes. */
+  private static final String OPEN_FIREWALLD =
+      """
+      mkdir -p /etc/firewalld/zones
+      echo '<zone><service name="heartbeat"/></zone>' >/etc/firewalld/zones/public.xml
+      """;
+
   /** The package that this build has made. */
   static Path builtPackage() throws IOException {
     Path target = Program.HOME.toAbsolutePath().getParent();
@@ -70,6 +77,12 @@ class PackageIT {
     String unit = "/usr/lib/systemd/system/" + UNIT;
     assertEquals("heartbeat4j: " + unit, host.run("dpkg", "-S", unit).line());
     host.run("cmp", unit, "/usr/lib/heartbeat4j/share/" + UNIT).mustSucceed();
+    // apt removes only these after the package, whose removal stops the resources.
+    String depends = host.run("dpkg-query", "-Wf", "${Depends}", "heartbeat4j").line();
+    assertTrue(depends.contains("resource-agents"), depends);
+    String files = host.run("dpkg", "-L", "heartbeat4j").text();
+    assertFalse(files.contains("\n/etc/ha.d/resource.d/drbddisk"), "drbd-utils may own it");
+    host.run("test", "-x", "/usr/lib/heartbeat4j/etc/ha.d/resource.d/drbddisk").mustSucceed();
     assertEquals("ha.d", host.run("readlink", "/etc/heartbeat").line());
     assertEquals("heartbeat4j: /etc/heartbeat", host.run("dpkg", "-S", "/etc/heartbeat").line());
   }
@@ -116,7 +129,9 @@ class PackageIT {
       assertPeerIsOutdated(cluster, cluster.secondary, host);
 
       String files = host.run("dpkg", "-L", "heartbeat4j").mustSucceed().text();
-      dpkg(host, "-r", "heartbeat4j");
+      host.run("sh", "-ec", OPEN_FIREWALLD).mustSucceed();
+      String removal = dpkg(host, "-r", "heartbeat4j").text();
+      assertTrue(removal.contains("--remove-service=heartbeat"), removal);
       cluster.awaitOwner("p", cluster.secondary);
       host.run("mkdir", "-p", "/var/lib/heartbeat/lrm").mustSucceed();
       dpkg(host, "--purge", "heartbeat4j");
@@ -124,6 +139,7 @@ class PackageIT {
       assertEquals("", host.run("find", "/var/lib/heartbeat", "-type", "f").text().strip());
       assertEquals(List.of(), remainingFiles(host, files));
       assertTrue(host.has("ha.d/ha.cf"), "what the operator wrote stays");
+      host.run("grep", "-q", "694", "/etc/firewalld/services/heartbeat.xml").mustSucceed();
     }
   }
 

@@ -73,6 +73,14 @@ class ReleaseFilesIT {
   }
 
   @Test
+  void rpmIsRemovedBeforeTheAgentsAndKeepsItsLicenceWithoutDocumentation() {
+    Path rpm = ReleaseFormat.RPM.file();
+
+    assertTrue(run("rpm -qp --qf '[%{ORDERNAME} ]' $0", rpm).contains("resource-agents"));
+    assertEquals("/usr/share/doc/heartbeat4j/copyright", run("rpm -qpL $0", rpm).strip());
+  }
+
+  @Test
   void checksumsCoverAllOtherFiles() {
     String verified = run("cd $0; sha256sum --check --strict SHA256SUMS", ReleaseFormat.DIST);
 
@@ -119,6 +127,10 @@ class ReleaseFilesIT {
             .collect(Collectors.toSet()));
     JsonObject runtime = components.getLast();
     assertEquals("OpenJDK", text(runtime, "name"));
+    String modules = run("sha256sum <DEB" + HOME + "runtime/lib/modules").split(" ")[0];
+    assertTrue(runtime.get("components").toString().contains(modules));
+    assertTrue(
+        bom.getAsJsonObject("metadata").keySet().containsAll(Set.of("timestamp", "supplier")));
     String reported = run("DEB" + HOME + "runtime/bin/java -version");
     assertTrue(reported.contains("(build " + text(runtime, "version") + ")"), reported);
   }
