@@ -66,7 +66,19 @@ jobs:
           dpkg-deb --extract target/dist/*.deb "$RUNNER_TEMP/package"
           env -u JAVA_HOME "$RUNNER_TEMP/package/usr/lib/heartbeat4j/bin/ha" version | tee "$RUNNER_TEMP/version"
           grep -qx "build: *release, commit $(git rev-parse HEAD)" "$RUNNER_TEMP/version"
-      - uses: actions/upload-artifact@v4
+      - name: Install and remove the archive
+        run: |
+          sudo apt-get update
+          sudo apt-get install -y --no-install-recommends iputils-arping
+          tar -C "$RUNNER_TEMP" -xzf target/dist/*.tar.gz
+          sudo "$RUNNER_TEMP"/heartbeat4j-*/install.sh
+          env -u JAVA_HOME ha version
+          sudo /usr/lib/heartbeat4j/install.sh --remove
+      - name: Install and remove the RPM
+        run: |
+          docker run --rm --init --volume "$PWD/target/dist:/dist:ro" almalinux:9 \
+            sh -ec 'dnf install -y /dist/*.rpm; ha version; dnf remove -y heartbeat4j'
+      - uses: actions/upload-artifact@v7
         with:
           name: dist-${{ matrix.architecture }}
           path: target/dist
@@ -81,7 +93,7 @@ jobs:
       id-token: write # signs the provenance
       attestations: write # stores it
     steps:
-      - uses: actions/download-artifact@v5
+      - uses: actions/download-artifact@v8
         with:
           pattern: dist-*
       - name: Merge the files and the checksums of both architectures
@@ -92,6 +104,8 @@ jobs:
           cd release
           sha256sum --check --strict SHA256SUMS
       - uses: actions/attest-build-provenance@v3
+        # Most private repositories may not store attestations.
+        if: ${{ !github.event.repository.private }}
         with:
           subject-path: release/*
       - name: Create the release
