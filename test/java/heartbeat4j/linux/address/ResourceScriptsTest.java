@@ -66,8 +66,12 @@ class ResourceScriptsTest {
 
       ScriptCall call = script(directory, Map.of(), script.getFileName().toString());
 
-      assertEquals(2, call.exitCode(), script + ": " + call.output());
-      assertTrue(call.output().contains("usage: "), script + ": " + call.output());
+      // drbddisk keeps the conventions of the script that it replaces.
+      boolean replacement = script.endsWith("drbddisk");
+      assertEquals(replacement ? 1 : 2, call.exitCode(), script + ": " + call.output());
+      assertTrue(
+          call.output().contains(replacement ? "Usage: " : "usage: "),
+          script + ": " + call.output());
     }
   }
 
@@ -75,7 +79,7 @@ class ResourceScriptsTest {
     try (Stream<Path> files = Files.list(ScriptCall.RESOURCES)) {
       List<Path> scripts =
           files.filter(f -> !f.toString().matches(".*\\.(conf|sh)")).sorted().toList();
-      assertEquals(9, scripts.size());
+      assertEquals(10, scripts.size());
       return scripts.stream();
     }
   }
