@@ -174,7 +174,7 @@ class KeepalivedParsingIT {
   /** The first stages of the import; the generated files no longer show each setting. */
   private static KeepalivedConfig read(Path main, String text) {
     String file = main.toString();
-    Problems problems = new Problems();
+    Problems problems = new Problems(Problems.Mask.NONE);
     Remarks remarks = new Remarks();
     ImportCoverage coverage = new ImportCoverage();
     Includes includes = new Includes(new IncludedFiles(), List.of(file), coverage, remarks);

@@ -83,9 +83,6 @@ public final class AuthKeysParser {
 
   private void parseKeyLine(Place place, String line) {
     Int number = ValueParser.parseInt(line);
-    if (line.contains("\u00c2\u00a0")) {
-      place.warn("the line contains a non-breaking space; replace it with a plain space");
-    }
     List<String> tokens = splitWords(number.tail());
     Method method = tokens.isEmpty() ? null : Method.named(tokens.getFirst()).orElse(null);
     if (!number.present()) {
@@ -153,6 +150,9 @@ public final class AuthKeysParser {
       place.warn(
           "key %d has several words; only the first is used, including any quotation marks",
           number);
+    }
+    if (secret.contains("#")) {
+      place.note("key %d includes a #; a comment must follow the key after a space", number);
     }
     warnIfWeakKey(place, number, method, secret);
   }

@@ -17,6 +17,9 @@ import heartbeat4j.config.model.Directive;
 import heartbeat4j.config.model.HealthConfig;
 import heartbeat4j.config.model.HostFacts;
 import heartbeat4j.config.model.HostFacts.Entry;
+import heartbeat4j.config.secrets.ConfigFormat;
+import heartbeat4j.config.secrets.MessageMasker;
+import heartbeat4j.config.secrets.PublicWords;
 import heartbeat4j.config.syntax.PlainText;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.message.OwnershipReport;
@@ -50,7 +53,7 @@ public record ConfigFiles(
 
   /** Validates all three files in one pass and reports all their problems. */
   public ConfigResult check(HostFacts hostFacts) {
-    Problems problems = new Problems();
+    Problems problems = new Problems(newMasker());
     ConfigDraft draft =
         new ConfigDraft(HA_CF, hostFacts, problems, localNodeName(hostFacts, problems));
     validateAndNormalize(problems, HA_CF, haCf).ifPresent(text -> HaCfParser.parse(draft, text));
@@ -74,13 +77,32 @@ public record ConfigFiles(
       timeouts = draft.timeouts.resolve(targets);
       MetricsDirectiveParser.validate(draft, groups);
     }
+    normalized(haCf).ifPresent(text -> AmbiguousLines.check(problems, HA_CF, text));
+    normalized(haresources).ifPresent(text -> AmbiguousLines.check(problems, HARESOURCES, text));
+    normalized(authkeys).ifPresent(text -> AmbiguousLines.checkAuthkeys(problems, AUTHKEYS, text));
     if (problems.hasErrors() || keys.isEmpty()) {
       return new ConfigResult.Rejected(problems.toSortedList());
     }
     Configuration configuration =
         ConfigurationFactory.of(draft, keys.get(), groups, health, timeouts);
     SerialChecks.run(draft, configuration);
-    return new ConfigResult.Accepted(configuration, problems.toSortedList(), draft.addressFaults);
+    return new ConfigResult.Accepted(
+        configuration,
+        problems.toSortedList(),
+        draft.addressFaults.stream().map(it -> it.masked(problems.mask())).toList());
+  }
+
+  /** Leaves out authkeys, whose parser never quotes it. */
+  private MessageMasker newMasker() {
+    String directives = normalized(haCf).orElse("");
+    String groups = normalized(haresources).orElse("");
+    return new MessageMasker(() -> PublicWords.of(directives, groups))
+        .addFile(HA_CF, ConfigFormat.HA_CF, directives)
+        .addFile(HARESOURCES, ConfigFormat.HARESOURCES, groups);
+  }
+
+  private static Optional<String> normalized(Optional<String> text) {
+    return text.filter(it -> it.length() <= BYTES_MAX).map(PlainText::normalize);
   }
 
   /** A heartbeat carries a limited number of groups; further groups get no votes. */

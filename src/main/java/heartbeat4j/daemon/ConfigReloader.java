@@ -1,6 +1,7 @@
 package heartbeat4j.daemon;
 
 import heartbeat4j.config.diagnostics.Problem;
+import heartbeat4j.config.diagnostics.ProblemDigest;
 import heartbeat4j.config.diagnostics.Severity;
 import heartbeat4j.config.model.Configuration;
 import heartbeat4j.config.model.Heartbeat3Notes;
@@ -157,7 +158,7 @@ final class ConfigReloader {
     return new ControlAnswer.Ok(
         Stream.concat(
                 Stream.of("configuration reloaded"),
-                problems.stream()
+                ProblemDigest.of(problems).stream()
                     .filter(it -> it.severity() == Severity.WARNING)
                     .map(Problem::toString))
             .toList());

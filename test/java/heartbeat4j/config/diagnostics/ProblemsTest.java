@@ -4,11 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Ordering, formatting and limits of the problem collector. */
 class ProblemsTest {
-  private final Problems problems = new Problems("a.conf", 3, 1);
+  private final Problems problems = new Problems("a.conf", 3, 1, Problems.Mask.NONE);
 
   @Test
   void problemsAreSortedByLineAndColumn() {
@@ -19,6 +20,29 @@ class ProblemsTest {
     assertEquals(
         List.of("a.conf:1: warning: c", "a.conf:2:9: b", "a.conf:2:10: a"),
         problems.toSortedList().stream().map(Problem::toString).toList());
+  }
+
+  @Test
+  void repetitionsOfAMessageDisplaceNoOtherMessage() {
+    IntStream.rangeClosed(1, 9).forEach(line -> problems.at(line).error("a"));
+    problems.at(10).error("b");
+
+    assertEquals(10, problems.toSortedList().size());
+    assertEquals("a.conf:10: b", problems.toSortedList().getLast().toString());
+  }
+
+  @Test
+  void digestListsErrorsFirstAndEqualMessagesOnce() {
+    IntStream.rangeClosed(1, 70).forEach(line -> problems.at(line).warn("a"));
+    List.of(71, 75, 79).forEach(line -> problems.at(line).error("b"));
+    problems.at("b.conf", 2).error("b");
+
+    assertEquals(
+        List.of(
+            "a.conf:71: b (also lines 75, 79)",
+            "b.conf:2: b",
+            "a.conf:1: warning: a (also on 69 more lines)"),
+        ProblemDigest.of(problems.toSortedList()).stream().map(Problem::toString).toList());
   }
 
   @Test

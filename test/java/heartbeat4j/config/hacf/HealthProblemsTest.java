@@ -78,7 +78,7 @@ class HealthProblemsTest {
         problemsOf("track_process nginx weight=\u22122"));
     assertEquals(
         List.of(
-            "unknown directive \"monitor\u00a0httpd\"",
+            "unknown directive \"monitor\\xa0httpd\"",
             "warning: the line contains a non-breaking space; replace it with a plain space"),
         problemsOf("monitor\u00a0httpd"));
     assertEquals(List.of(), problemsOf("monitor httpd  # \u201cthe web\u201d"));

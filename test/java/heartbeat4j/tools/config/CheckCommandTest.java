@@ -19,6 +19,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -292,7 +293,9 @@ class CheckCommandTest {
   @Test
   void excessProblemsOfALoadBalancerFileAreCounted() throws IOException {
     write(HA_CF);
-    Files.writeString(directory.resolve("ldirectord.cf"), "nonsense = 1\n".repeat(803));
+    Files.write(
+        directory.resolve("ldirectord.cf"),
+        IntStream.range(0, 803).mapToObj("nonsense%d = 1"::formatted).toList());
 
     check("--node", "alice");
 
@@ -301,6 +304,22 @@ class CheckCommandTest {
     assertEquals(801, problems.size());
     assertEquals(
         "ldirectord.cf: note: 3 more problems are not shown; fix these first", problems.getLast());
+  }
+
+  @Test
+  void errorsComeFirstAndEqualMessagesAreGroupedExceptInJson() throws IOException {
+    write(HA_CF + "deadtime 30#seconds\n");
+    Files.writeString(directory.resolve("ldirectord.cf"), "nonsense = 1\n".repeat(20));
+    String error = "ldirectord.cf:1: unknown directive \"nonsense\" (also on 19 more lines)";
+
+    check("--node", "alice");
+    List<String> lines = out.toString().lines().toList();
+    check("--node", "alice", "--json");
+
+    assertEquals(error, lines.get(2));
+    assertTrue(lines.get(3).startsWith("ha.cf:"), lines::toString);
+    assertEquals(
+        20, out.toString().lines().filter(it -> it.matches(".*\"text.*nonsense.*")).count());
   }
 
   @Test

@@ -44,6 +44,15 @@ class ImportCommandTest {
         .execute(words);
   }
 
+  @Test
+  void loadBalancerFileMayBeAsLargeAsTheDaemonAllows() throws IOException {
+    Path file = directory.resolve("ldirectord.cf");
+    String comments = ("#" + "-".repeat(999) + "\n").repeat(1500);
+    Files.writeString(file, comments + "virtual = 192.0.2.1:80\n\treal = 192.0.2.7:80 masq\n");
+
+    assertEquals(0, run(file), err::toString);
+  }
+
   static List<String> cases() throws IOException {
     try (Stream<Path> folders = Files.list(CASES)) {
       return folders.map(path -> path.getFileName().toString()).sorted().toList();

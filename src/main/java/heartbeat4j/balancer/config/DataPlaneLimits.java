@@ -11,6 +11,7 @@ import heartbeat4j.balancer.model.ServiceAddress;
 import heartbeat4j.balancer.model.ServiceKind;
 import heartbeat4j.balancer.model.SyncSettings;
 import heartbeat4j.balancer.model.VirtualService;
+import heartbeat4j.config.diagnostics.ProblemDigest;
 import heartbeat4j.config.diagnostics.Problems;
 import heartbeat4j.config.diagnostics.Severity;
 import java.util.ArrayList;
@@ -19,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.stream.Collectors;
 
 /**
  * Reports where the chosen data plane differs from what a file says. An error means that the kernel
@@ -35,9 +35,6 @@ final class DataPlaneLimits {
 
   private static final List<String> CONNECTION_COUNTING_SCHEDULERS =
       List.of("lc", "wlc", "sed", "nq", "twos");
-
-  /** Beyond this many, further services with the same message are counted instead of listed. */
-  private static final int LINES_MAX = 5;
 
   private record Message(Severity severity, String text) {}
 
@@ -87,22 +84,13 @@ final class DataPlaneLimits {
   }
 
   private static void report(Message message, List<Integer> lines, Problems problems) {
-    String text = message.text() + otherLinesSuffix(lines.subList(1, lines.size()));
+    List<Integer> others = lines.subList(1, lines.size());
+    String text = message.text() + ProblemDigest.formatOtherLines(others, "in %d more services");
     switch (message.severity()) {
       case ERROR -> problems.at(lines.getFirst()).error("%s", text);
       case WARNING -> problems.at(lines.getFirst()).warn("%s", text);
       case NOTE -> problems.at(lines.getFirst()).note("%s", text);
     }
-  }
-
-  private static String otherLinesSuffix(List<Integer> lines) {
-    if (lines.size() > LINES_MAX) {
-      return " (also in " + lines.size() + " more services)";
-    }
-    String start = lines.size() == 1 ? " (also line " : " (also lines ";
-    return lines.isEmpty()
-        ? ""
-        : lines.stream().map(String::valueOf).collect(Collectors.joining(", ", start, ")"));
   }
 
   private void addIf(Severity severity, boolean applies, String text) {

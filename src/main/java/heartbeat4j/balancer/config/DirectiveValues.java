@@ -19,6 +19,10 @@ final class DirectiveValues {
   static final List<String> CHECKTYPES =
       List.of("connect", "external", "external-perl", "negotiate", "off", "on", "ping");
 
+  static final String GLOBAL_COMMENT =
+      "%s: a comment after a global directive is read as part of the value; move it to a line of"
+          + " its own";
+
   private static final Pattern FALLBACK =
       Pattern.compile(
           "((?:\\[[0-9A-Fa-f:.]+\\]|[A-Za-z0-9._-]+)(?::[A-Za-z0-9_-]+)?)" + "(?:\\s+(\\w+))?");
@@ -49,7 +53,9 @@ final class DirectiveValues {
         Arrays.stream(comparableForm(written.replaceFirst("(?s)#.*", "")).split(" "))
             .filter(part -> !part.isEmpty() && !known.contains(part))
             .toList();
-    if (!ignored.isEmpty()) {
+    if (!ignored.isEmpty() && directive.isSecret()) {
+      problems.at(line).warn("%s: ignoring the text after the quotation marks", directive.name());
+    } else if (!ignored.isEmpty()) {
       problems
           .at(line)
           .warn(
@@ -136,12 +142,7 @@ final class DirectiveValues {
       return Optional.of(value);
     }
     if (known.contains(value.replaceFirst("(?s)\\s*#.*", ""))) {
-      problems
-          .at(line)
-          .error(
-              "%s: a comment after a global directive is read as part of the value;"
-                  + " move it to a line of its own",
-              directive.name());
+      problems.at(line).error(GLOBAL_COMMENT, directive.name());
       return Optional.empty();
     }
     problems

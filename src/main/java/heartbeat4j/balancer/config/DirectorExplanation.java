@@ -1,5 +1,7 @@
 package heartbeat4j.balancer.config;
 
+import static heartbeat4j.config.secrets.MessageMasker.maskCommand;
+
 import heartbeat4j.balancer.model.DataPlaneKind;
 import heartbeat4j.balancer.model.DirectorFile;
 import heartbeat4j.balancer.model.Endpoint;
@@ -47,11 +49,13 @@ public final class DirectorExplanation {
       service
           .notifyCommands()
           .down()
-          .ifPresent(it -> lines.add("  when a real server fails: \"" + it + "\" is run"));
+          .ifPresent(
+              it -> lines.add("  when a real server fails: \"" + maskCommand(it) + "\" is run"));
       service
           .notifyCommands()
           .up()
-          .ifPresent(it -> lines.add("  when a real server recovers: \"" + it + "\" is run"));
+          .ifPresent(
+              it -> lines.add("  when a real server recovers: \"" + maskCommand(it) + "\" is run"));
       lines.add("  when " + describeBriefly(service) + ": " + describeFallback(service));
     }
     lines.addAll(realServerRequirements(file));
@@ -207,10 +211,10 @@ public final class DirectorExplanation {
               .formatted(c.server().port(), Formats.seconds(c.timeout()));
       case ServerCheck.Program p when p.dynamicWeight() ->
           "\"%s\" exits within %s with status 0, or with the new weight plus 2"
-              .formatted(p.command(), Formats.seconds(p.timeout()));
+              .formatted(maskCommand(p.command()), Formats.seconds(p.timeout()));
       case ServerCheck.Program p ->
           "\"%s\" exits with status 0 within %s"
-              .formatted(p.command(), Formats.seconds(p.timeout()));
+              .formatted(maskCommand(p.command()), Formats.seconds(p.timeout()));
       case ServerCheck.Http p -> describeHttpCheck(p);
       case ServerCheck.Url _ -> throw new IllegalArgumentException("only ha.cf has URL checks");
       case ServerCheck.Exchange t ->
@@ -258,7 +262,10 @@ public final class DirectorExplanation {
 
   private static String describeFallback(VirtualService service) {
     String hook =
-        service.fallbackCommand().map(command -> "; \"" + command + "\" is run").orElse("");
+        service
+            .fallbackCommand()
+            .map(command -> "; \"" + maskCommand(command) + "\" is run")
+            .orElse("");
     String refused =
         service.quorum() == 1 ? "connections are refused" : "the remaining servers stay in service";
     return service.fallback().map(f -> "connections go to " + f).orElse(refused)

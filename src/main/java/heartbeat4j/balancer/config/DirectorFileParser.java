@@ -3,9 +3,15 @@ package heartbeat4j.balancer.config;
 import heartbeat4j.balancer.model.DirectorFile;
 import heartbeat4j.balancer.model.DirectorFile.Read;
 import heartbeat4j.config.diagnostics.Problems;
+import heartbeat4j.config.secrets.ConfigFormat;
+import heartbeat4j.config.secrets.MessageMasker;
+import heartbeat4j.config.secrets.PublicWords;
+import java.util.ArrayList;
+import java.util.List;
 
 /** Parses and validates an ldirectord.cf. */
 public final class DirectorFileParser {
+  private static final String FILE = "ldirectord.cf";
   private static final int ERRORS_MAX = 800;
   private static final int REMARKS_MAX = 400;
 
@@ -22,7 +28,7 @@ public final class DirectorFileParser {
    * @param cache the file's cache; warnings and notes about cached services are not repeated
    */
   public static Read parse(String text, HostResolver host, ServiceCache cache) {
-    Problems problems = newProblems();
+    Problems problems = newProblems(newMasker(text));
     CachingHostResolver resolver = new CachingHostResolver(host);
     ServiceCache.SplitFile split = cache.splitOffCachedServices(text);
     SectionParser sections = SectionParser.parse(split.textToParse, problems, resolver);
@@ -40,7 +46,15 @@ public final class DirectorFileParser {
    * Problems carry the default file name, because the parser gets only text. Those beyond the
    * limits are only counted.
    */
-  static Problems newProblems() {
-    return new Problems("ldirectord.cf", ERRORS_MAX, REMARKS_MAX);
+  static Problems newProblems(Problems.Mask mask) {
+    return new Problems(FILE, ERRORS_MAX, REMARKS_MAX, mask);
+  }
+
+  /** Masks the messages about a file with this text, which must name it ldirectord.cf. */
+  public static MessageMasker newMasker(String text) {
+    List<String> directives = new ArrayList<>(DirectorDirective.ALL.keySet());
+    directives.addAll(List.of("virtual", "virtual6", "real", "real6"));
+    return new MessageMasker(() -> new PublicWords(List.of(), List.of(), directives))
+        .addFile(FILE, ConfigFormat.LOAD_BALANCER, text);
   }
 }

@@ -56,7 +56,7 @@ public record FileLayout(List<Entry> globals, List<Service> services) {
 
   /** Validates each line without resolving host names. */
   public static Parsed parse(String text, HostResolver host) {
-    Problems problems = DirectorFileParser.newProblems();
+    Problems problems = DirectorFileParser.newProblems(DirectorFileParser.newMasker(text));
     FileLayout layout = SectionParser.parse(text, problems, host).layout();
     return new Parsed(layout, !problems.hasErrors(), problems.sortedWithinLimits());
   }

@@ -3,6 +3,7 @@ package heartbeat4j.balancer.config;
 import heartbeat4j.balancer.config.DirectorDirective.Scope;
 import heartbeat4j.balancer.config.FileLayout.Entry;
 import heartbeat4j.config.diagnostics.Problems;
+import heartbeat4j.config.syntax.Typography;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -21,7 +22,13 @@ final class SectionParser {
               + "|\\d+)(?=[\\s#]|$)(.*)");
   private static final Set<String> FAMILY_SPECIFIC_DIRECTIVES =
       Set.of("real", "real6", "fallback", "fallback6");
+  private static final Pattern COMMENT_IN_VALUE = Pattern.compile("(?:^|\\s)#");
   private static final Pattern DNS_SERVICE = Pattern.compile("(?s).*:(53|domain)");
+
+  /** The settings whose text may have typographic punctuation, such as that of a web page. */
+  private static final Pattern FREE_TEXT =
+      Pattern.compile("(?:comment|servicename)\\s*=|(?:receive|emailalertfrom)\\s*=\\s*\".*\"");
+
   private static final String INDENT = "    ";
 
   final Section globals = new Section(1, false, "");
@@ -74,6 +81,7 @@ final class SectionParser {
   private void parseLine(int number, String raw) {
     String text = raw.replace("\t", INDENT).stripTrailing();
     String content = text.stripLeading();
+    warnOfOddCharacter(number, content);
     if (content.startsWith("#")) {
       boolean inside = currentService.isPresent() && text.startsWith(" ");
       (inside ? currentService.get().entries : comments).add(Entry.comment(content));
@@ -89,6 +97,16 @@ final class SectionParser {
       endService();
       parseTopLevelLine(number, content);
     }
+  }
+
+  private void warnOfOddCharacter(int line, String content) {
+    int hash = content.indexOf('#');
+    String code = hash < 0 ? content : content.substring(0, hash);
+    Optional<String> finding =
+        FREE_TEXT.matcher(code).lookingAt()
+            ? Typography.describeInvisibleCharacter(code)
+            : Typography.describeOddCharacter(code);
+    finding.ifPresent(it -> problems.at(line).warn("%s", it));
   }
 
   private void endService() {
@@ -154,6 +172,13 @@ final class SectionParser {
                 "# begins a comment even inside quotation marks; use \\x23 in a"
                     + " regular expression, or %%23 in a URL");
         return;
+      }
+      if (hash == plain.length() && !plain.endsWith("\"")) {
+        problems
+            .at(line)
+            .warn(
+                "# starts a comment even inside a word, so the rest of the line is ignored; put a"
+                    + " space before a comment, and use a value without #");
       }
       parseSetting(
           new Line(line, plain, hash < 0 ? Optional.empty() : Optional.of(content.substring(hash))),
@@ -237,6 +262,10 @@ final class SectionParser {
         .ifPresent(
             parsed -> {
               storeSetting(directive, parsed, section);
+              if (COMMENT_IN_VALUE.matcher(parsed.text()).find()
+                  && !setting.group(2).endsWith("\"")) {
+                problems.at(line.number()).warn(DirectiveValues.GLOBAL_COMMENT, name);
+              }
               String written = directive.formatValue(parsed.text(), setting.group(2));
               section.entries.add(new Entry(name, written, line.comment()));
             });

@@ -65,7 +65,7 @@ final class ServiceAssembler {
     this.problems = problems;
     this.host = host;
     this.endpointResolver = new EndpointResolver(host, problems);
-    this.features = new UnsupportedFeatures(host);
+    this.features = new UnsupportedFeatures(host, problems.mask());
     this.services = new TreeMap<>(known);
   }
 

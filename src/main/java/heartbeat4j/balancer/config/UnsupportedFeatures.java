@@ -23,11 +23,12 @@ final class UnsupportedFeatures {
           "logfile", "logfile has no effect: events go to the log set in ha.cf",
           "supervised", "supervised has no effect: heartbeat runs the load balancer");
 
-  private final Problems problems = DirectorFileParser.newProblems();
+  private final Problems problems;
   private final HostResolver host;
   private final DataPlaneChoice dataPlaneChoice;
 
-  UnsupportedFeatures(HostResolver host) {
+  UnsupportedFeatures(HostResolver host, Problems.Mask mask) {
+    this.problems = DirectorFileParser.newProblems(mask);
     this.host = host;
     this.dataPlaneChoice = new DataPlaneChoice(host, problems);
   }

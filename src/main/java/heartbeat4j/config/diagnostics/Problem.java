@@ -6,7 +6,7 @@ import java.util.Comparator;
 import java.util.Optional;
 
 /**
- * One error, warning or note about a configuration file; it never contains a key of authkeys.
+ * One error, warning or note about a configuration file; {@link Problems} masks its secrets.
  *
  * @param line counted from 1; 0 means the whole file
  * @param column counted from 1; 0 means the whole line
@@ -29,6 +29,10 @@ public record Problem(
 
   public Problem(String file, int line, Severity severity, String text) {
     this(file, line, 0, severity, text, Optional.empty());
+  }
+
+  public Problem withText(String other) {
+    return new Problem(file, line, column, severity, other, newSetting);
   }
 
   @Override

@@ -5,6 +5,7 @@ import heartbeat4j.config.model.Configuration;
 import heartbeat4j.config.model.FenceMethod;
 import heartbeat4j.config.model.HealthConfig;
 import heartbeat4j.config.model.MediumConfig;
+import heartbeat4j.config.secrets.MessageMasker;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.policy.Failback;
 import heartbeat4j.protocol.model.policy.Monitor;
@@ -55,7 +56,7 @@ public final class ConfigSummary {
   }
 
   private void addRow(String label, String value) {
-    lines.add("%-15s%s".formatted(label, value));
+    lines.add("%-15s%s".formatted(label, MessageMasker.maskByContext(value)));
   }
 
   private void addRows(String label, List<String> values) {

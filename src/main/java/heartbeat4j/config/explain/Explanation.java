@@ -6,6 +6,7 @@ import heartbeat4j.config.model.Directive;
 import heartbeat4j.config.model.ListenAddress;
 import heartbeat4j.config.model.MediumConfig;
 import heartbeat4j.config.model.PublicNames;
+import heartbeat4j.config.secrets.MessageMasker;
 import heartbeat4j.config.syntax.ValueParser;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.policy.ResourceTimeout;
@@ -79,7 +80,7 @@ public final class Explanation {
     lines.addAll(describeTimeouts());
     lines.addAll(HealthExplanation.of(configuration));
     configuration.daemon().metrics().ifPresent(address -> lines.addAll(describeMetrics(address)));
-    return lines;
+    return lines.stream().map(MessageMasker::maskByContext).toList();
   }
 
   private List<String> describeMetrics(ListenAddress address) {
@@ -294,7 +295,7 @@ public final class Explanation {
   private static String describeRespawnedProgram(Configuration.Client client) {
     return "program %s is kept running as user %s%s"
         .formatted(
-            ConfigText.printable(client.command()),
+            ConfigText.printable(MessageMasker.maskCommand(client.command())),
             client.user(),
             client.failfast() ? "; this node reboots when it fails" : "");
   }

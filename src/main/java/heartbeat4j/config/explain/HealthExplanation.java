@@ -7,6 +7,7 @@ import heartbeat4j.config.model.HealthConfig;
 import heartbeat4j.config.model.HealthConfig.Notify;
 import heartbeat4j.config.model.HealthConfig.Watch;
 import heartbeat4j.config.model.Probe;
+import heartbeat4j.config.secrets.MessageMasker;
 import heartbeat4j.config.syntax.ValueParser;
 import heartbeat4j.protocol.model.Durations;
 import heartbeat4j.protocol.model.policy.Check;
@@ -197,7 +198,10 @@ public final class HealthExplanation {
                     })
             .orElse("when this node's role changes for %s");
     return "%s, user %s runs %s"
-        .formatted(when.formatted(group), notify.user(), printable(notify.command()));
+        .formatted(
+            when.formatted(group),
+            notify.user(),
+            printable(MessageMasker.maskCommand(notify.command())));
   }
 
   /** Describes when a group fails back to its preferred node. */

@@ -7,7 +7,6 @@ import heartbeat4j.config.model.Directive;
 import heartbeat4j.config.model.Directive.Effect;
 import heartbeat4j.config.model.Directive.Syntax;
 import heartbeat4j.config.model.Heartbeat3Notes;
-import heartbeat4j.config.syntax.Typography;
 import heartbeat4j.config.syntax.ValueParser;
 import java.util.EnumSet;
 import java.util.List;
@@ -67,7 +66,6 @@ public final class HaCfParser {
     String name = ConfigText.firstWord(line);
     String rest = ConfigText.withoutLeading(" \t\f,", line.substring(name.length()));
     Optional<Directive> directive = Directive.named(name);
-    Typography.warnOfTypographicCharacter(place, line);
     if (piece.overflow()) {
       place.error(
           "longer than %d bytes; the rest would count as a new line. Shorten the line",
@@ -92,6 +90,7 @@ public final class HaCfParser {
    */
   private static void reportCutLogin(Place place, String line) {
     String text = "monitor: # starts a comment in the URL's password%s; write it as %%23";
+    place.markCommentSignReported();
     if (HOST_AT_END.matcher(line).find()) {
       place.warn("%s", text.formatted(", so this line is ignored"));
     } else {

@@ -2,9 +2,9 @@ package heartbeat4j.config.haresources;
 
 import heartbeat4j.config.diagnostics.Problems.Place;
 import heartbeat4j.config.hacf.ConfigDraft;
+import heartbeat4j.config.host.ParameterFileChecks;
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.ConfigText.Piece;
-import heartbeat4j.config.syntax.Typography;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupName;
@@ -25,6 +25,7 @@ public final class HaResourcesParser {
   private final String file;
   private final ConfigDraft draft;
   private final ResourceWarnings warnings;
+  private final ParameterFileChecks parameterFiles;
   private final List<Group> groups = new ArrayList<>();
   private final Set<GroupName> names = new HashSet<>();
 
@@ -32,6 +33,7 @@ public final class HaResourcesParser {
     this.file = file;
     this.draft = draft;
     this.warnings = new ResourceWarnings(draft);
+    this.parameterFiles = new ParameterFileChecks(draft.hostFacts, draft.problems);
   }
 
   public static List<Group> parse(String file, String rawText, ConfigDraft draft) {
@@ -68,8 +70,6 @@ public final class HaResourcesParser {
       if (line.isEmpty() || line.startsWith("#")) {
         continue;
       }
-      Typography.warnOfTypographicCharacter(
-          draft.problems.at(file, piece.line()), ConfigText.beforeAnyOf("#", line));
       checkNodeNames(piece, ConfigText.firstWord(line));
       while (i + 1 < pieces.size() && hasLineContinuation(pieces.get(i))) {
         i++;
@@ -226,6 +226,7 @@ public final class HaResourcesParser {
     List<Resource> resources = tokens.stream().map(Resource::parse).toList();
     Group group = new Group(name, order, resources);
     warnings.check(place, group);
+    resources.forEach(parameterFiles::check);
     groups.add(group);
   }
 }

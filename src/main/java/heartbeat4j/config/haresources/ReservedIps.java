@@ -1,6 +1,7 @@
 package heartbeat4j.config.haresources;
 
 import heartbeat4j.config.diagnostics.Problems.Place;
+import heartbeat4j.config.host.ParameterFileChecks;
 import heartbeat4j.config.model.HostFacts;
 import heartbeat4j.protocol.model.resource.Resource;
 import java.util.LinkedHashSet;
@@ -20,10 +21,7 @@ final class ReservedIps {
     if (!resource.script().equals("floatip")) {
       return;
     }
-    String file =
-        resource.arguments().isEmpty()
-            ? host.configDirectory() + "/floatip.conf"
-            : resource.arguments().getFirst();
+    String file = ParameterFileChecks.floatipFile(host, resource);
     String text =
         host.fileKind(file) == HostFacts.FileKind.PLAIN ? host.readText(file).orElse("") : "";
     String address = readSetting(text, "ip_address");

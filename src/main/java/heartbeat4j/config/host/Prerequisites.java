@@ -4,6 +4,7 @@ import heartbeat4j.config.model.AgentAdapter;
 import heartbeat4j.config.model.Capability;
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.HostFacts;
+import heartbeat4j.config.secrets.MessageMasker;
 import heartbeat4j.config.syntax.IpParser;
 import heartbeat4j.protocol.model.policy.Policy;
 import heartbeat4j.protocol.model.resource.Group;
@@ -92,7 +93,12 @@ public final class Prerequisites {
         || (resource.script().equals("ldirectord") && scriptPath(resource).isEmpty());
   }
 
+  /** The findings also reach the status, so they have no secrets. */
   public List<String> describeMissingFiles(Resource resource) {
+    return findMissingFiles(resource).stream().map(MessageMasker::maskByContext).toList();
+  }
+
+  private List<String> findMissingFiles(Resource resource) {
     if (isBuiltInLoadBalancer(resource)) {
       return List.of();
     }

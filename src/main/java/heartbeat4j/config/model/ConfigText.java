@@ -111,7 +111,7 @@ public final class ConfigText {
     return c >= 'A' && c <= 'Z' ? (char) (c + 'a' - 'A') : c;
   }
 
-  /** Quotes a token for a message: truncated, decoded, and with control characters escaped. */
+  /** Quotes a token for a message: truncated, decoded, and with invisible characters escaped. */
   public static String quoted(String word) {
     String truncated =
         word.length() > QUOTED_CHARS_MAX ? word.substring(0, QUOTED_CHARS_MAX) + "..." : word;
@@ -137,6 +137,7 @@ public final class ConfigText {
             && type != Character.SURROGATE
             && type != Character.PRIVATE_USE
             && type != Character.UNASSIGNED
+            && (type != Character.SPACE_SEPARATOR || character == ' ')
             && type != Character.LINE_SEPARATOR
             && type != Character.PARAGRAPH_SEPARATOR;
     if (plain) {

@@ -12,8 +12,14 @@ import java.util.regex.Pattern;
  * argument of unknown meaning counts as secret unless it is evidently harmless.
  */
 final class ArgumentScanner {
+  /** A word with digits and both cases is rather the start of a password that has an "=". */
+  static final String VARIABLE =
+      "(?!(?!OCF_)(?=[\\w-]*\\d)(?=[\\w-]*[a-z])(?=[\\w-]*[A-Z]))[A-Za-z_][\\w-]{0,59}";
+
   private static final Pattern ASSIGNMENT =
-      Pattern.compile("(?s)-{0,2}([A-Za-z_][\\w-]{0,39})=([^=].*)");
+      Pattern.compile("(?s)-{0,2}(" + VARIABLE + ")=([^=].*)");
+  private static final Pattern CUT_LOGIN =
+      Pattern.compile("://[^/?:@\\[]*+:(?!\\d*+(?:[/?]|$))([^/?@]++)(?!@)");
   private static final Pattern OPTION = Pattern.compile("--[a-z-]{1,20}|-[A-Za-z0-9]{1,3}");
   private static final Pattern URL = Pattern.compile("(?s)[a-z][a-z0-9+:]*://(?:.*@)?[^/?]*+(.*)");
   private static final Pattern URL_PART = Pattern.compile("(?<==)[^&]++|[^/?&=.]++");
@@ -33,8 +39,18 @@ final class ArgumentScanner {
   /** A text with more levels of quotation or assignment is masked as a whole. */
   private static final int DEPTH_MAX = 8;
 
+  /** Receives the values that must not appear in other texts either. */
+  interface Findings {
+    /**
+     * Records one value.
+     *
+     * @param certain whether its name or position identifies it as a secret
+     */
+    void add(Span value, boolean certain);
+  }
+
   private final PublicWords publicWords;
-  private final SecretValues values;
+  private final Findings values;
   private final BitSet masked;
 
   /** Whether the text may be a sentence, whose words must not be masked throughout the logs. */
@@ -42,12 +58,12 @@ final class ArgumentScanner {
 
   private final int depth;
 
-  ArgumentScanner(PublicWords publicWords, SecretValues values, BitSet masked) {
+  ArgumentScanner(PublicWords publicWords, Findings values, BitSet masked) {
     this(publicWords, values, masked, false, 0);
   }
 
   private ArgumentScanner(
-      PublicWords publicWords, SecretValues values, BitSet masked, boolean prose, int depth) {
+      PublicWords publicWords, Findings values, BitSet masked, boolean prose, int depth) {
     this.publicWords = publicWords;
     this.values = values;
     this.masked = masked;
@@ -78,7 +94,7 @@ final class ArgumentScanner {
     hide(value);
     String text = value.text();
     if (!prose || text.length() >= PROSE_SECRET_LENGTH_MIN || !PublicWords.isProse(text)) {
-      values.add(text);
+      values.add(value, true);
     }
   }
 
@@ -89,10 +105,10 @@ final class ArgumentScanner {
     }
     hide(value);
     if (!prose || !PublicWords.isProse(value.text())) {
-      values.add(value.text());
+      values.add(value, false);
       Matcher login = value.matcher(LOGIN);
       if (login.matches() && !publicWords.isHarmless(login.group(1))) {
-        markSecret(value.group(login, 1));
+        values.add(value.group(login, 1), false);
       }
     }
   }
@@ -169,6 +185,7 @@ final class ArgumentScanner {
       scanPhrase(request);
       return;
     }
+    request.findAll(CUT_LOGIN).forEach(this::markSecret);
     Matcher url = request.matcher(URL);
     Span path = url.matches() ? request.group(url, 1) : request;
     for (Span part : path.findAll(URL_PART)) {

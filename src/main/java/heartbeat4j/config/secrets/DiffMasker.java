@@ -28,7 +28,7 @@ public final class DiffMasker {
   public static String mask(ConfigFormat format, String text, List<String> nodes) {
     PublicWords words = new PublicWords(nodes, List.of(), List.of());
     BitSet masked = new BitSet();
-    ArgumentScanner scanner = new ArgumentScanner(words, new SecretValues(words), masked);
+    ArgumentScanner scanner = new ArgumentScanner(words, (_, _) -> {}, masked);
     Span line = Span.of(text);
     SecretPatterns.CONFIGURATION.findSecrets(line).forEach(scanner::hide);
     line.findAll(URL).forEach(scanner::scanRequest);

@@ -83,7 +83,8 @@ public final class Masker {
 
   private BitSet scan(ConfigFormat format, String text) {
     BitSet masked = new BitSet();
-    ArgumentScanner scanner = new ArgumentScanner(publicWords, values, masked);
+    ArgumentScanner scanner =
+        new ArgumentScanner(publicWords, (value, _) -> values.add(value.text()), masked);
     Span line = Span.of(text);
     Span code = withoutComment(format, line);
     format.scan(code, scanner, false);

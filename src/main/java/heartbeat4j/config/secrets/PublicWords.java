@@ -3,6 +3,7 @@ package heartbeat4j.config.secrets;
 import heartbeat4j.config.model.ConfigText;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 
@@ -14,7 +15,7 @@ public final class PublicWords {
             fault grep group heartbeat info is-active lan lanplus localhost master md5 monitor node
             none null off password ping primary reboot reload restart root running secondary sha1
             sha256 sha512 standby start started status stop stopped test true unknown yes
-            heartbeat4j 3306 5432 6379 8080
+            heartbeat4j keepalived 3306 5432 6379 8080
             """;
 
   private static final String IPV4 = "\\d{1,3}(?:\\.\\d{1,3}){3}";
@@ -35,6 +36,11 @@ public final class PublicWords {
   private static final Pattern PROSE =
       Pattern.compile("\\p{Punct}*(?:[A-Za-z][a-z]{0,11}|[A-Z]{1,7})?\\p{Punct}*");
 
+  private static final Pattern NODE_LINE = Pattern.compile("(?m)^[ \\t]*+node[ \\t]([^#\\n]*+)");
+
+  /** Not the first word of a line, which may be the rest of a wrapped argument. */
+  private static final Pattern SCRIPT = Pattern.compile("(?<=[^\\s:=][ \\t]{1,40})[\\w.@-]++");
+
   private final Set<String> words = new HashSet<>(ConfigText.splitWords(COMMON));
   private final Set<String> nodes;
   private final Set<String> balancerDirectives;
@@ -47,9 +53,35 @@ public final class PublicWords {
     words.addAll(scripts);
   }
 
+  /** Takes the nodes and scripts from the texts of ha.cf and haresources, which may be invalid. */
+  public static PublicWords of(String haCf, String haresources) {
+    List<String> nodes =
+        NODE_LINE
+            .matcher(haCf)
+            .results()
+            .flatMap(it -> ConfigText.splitValues(ConfigText.lowerCase(it.group(1))).stream())
+            .toList();
+    List<String> scripts =
+        SCRIPT
+            .matcher(haresources.replaceAll("#.*", ""))
+            .results()
+            .map(it -> ConfigText.lowerCase(it.group()))
+            .toList();
+    return new PublicWords(nodes, scripts, List.of());
+  }
+
   /** Whether the word occurs throughout a report, so that masking it would only reveal it. */
   boolean isCommon(String word) {
     return words.contains(ConfigText.lowerCase(word));
+  }
+
+  /** As "postgres", the name of a process, begins the script name "postgresql". */
+  boolean beginsCommonWord(String word) {
+    return words.stream().anyMatch(it -> it.startsWith(word));
+  }
+
+  boolean isNode(String word) {
+    return nodes.contains(ConfigText.lowerCase(word));
   }
 
   boolean isBalancerDirective(String word) {
@@ -61,9 +93,7 @@ public final class PublicWords {
   }
 
   boolean isHostOrPath(String word) {
-    return nodes.contains(ConfigText.lowerCase(word))
-        || isAddress(word)
-        || PATH.matcher(word).matches();
+    return isNode(word) || isAddress(word) || PATH.matcher(word).matches();
   }
 
   static boolean isAddress(String word) {

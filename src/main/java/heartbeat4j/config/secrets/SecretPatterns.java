@@ -17,9 +17,9 @@ enum SecretPatterns {
 
   /** In a log or in JSON, a quotation mark ends a value unless it also began it. */
   OUTPUT(
-      "\"(?![,}\\]])(?:[^\"\\\\]|\\\\.)*+\"|'[^'\"]*+'|\\\\\"[^\"]*\\\\\"|"
-          + "(?:[^\\s\"\\\\]|\\\\.)++",
-      "(?:[^\\s\"\\\\]|\\\\[^\"])++");
+      "\"(?![,}\\]]|; )(?:[^\"\\\\]|\\\\.)*+\"|'[^'\"]*+'|\\\\\"[^\"]*\\\\\"|"
+          + "(?:[^\\s\"\\\\]|\\\\.|(?<=\\w)\"(?=\\w))++",
+      "(?:[^\\s\"\\\\]|\\\\[^\"]|\"(?=[\\w=]))++");
 
   private static final Pattern OTHER_SECRET_NAME =
       Pattern.compile(".*(?:pwd?|psk|auth|credentials?|cookie|signature)|sig|pin");
@@ -38,7 +38,7 @@ enum SecretPatterns {
               + "([^\"'\\\\]++)");
   private static final Pattern CIFS_LOGIN =
       Pattern.compile("user(?:name)?=[\\w./@-]++%([^\\s,\"]++)");
-  private static final Pattern URL_LOGIN = Pattern.compile("://([^\\s\"]{1,512})@");
+  private static final Pattern URL_LOGIN = Pattern.compile("://((?:[^\\s\"]|\"(?=\\w)){1,512})@");
   private static final Pattern SCRIPT_CALL =
       Pattern.compile("/(?:resource|init)\\.d/([\\w.@-]++) ([^\":]+?) (?:start|stop|status)\\b");
   private static final Pattern ARGUMENT = Pattern.compile("(?:::)*+((?:(?!::)\\S)++)");
@@ -58,7 +58,10 @@ enum SecretPatterns {
         Pattern.compile(
             "(?is)(?:(?<!/)%s\\\\?[\"']?: *+|--[a-z-]{0,20}%s ++)(%s)"
                 .formatted(LABEL, LABEL, value));
-    this.resource = Pattern.compile("(?<![\\w:.@+-])([\\w.@+-]++)::(" + arguments + ")");
+    // One colon may be missing after the script; a letter above "f" rules out an IPv6 address.
+    this.resource =
+        Pattern.compile(
+            "(?<![\\w:.@+-])([\\w.@+-]++)(?::(?=\\w*[g-zG-Z])\\w++)?::(" + arguments + ")");
   }
 
   static boolean isSecretName(String name) {

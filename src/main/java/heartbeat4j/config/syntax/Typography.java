@@ -1,32 +1,94 @@
 package heartbeat4j.config.syntax;
 
-import heartbeat4j.config.diagnostics.Problems.Place;
-import heartbeat4j.config.model.ConfigText;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.nio.charset.Charset;
+import java.text.Normalizer;
+import java.util.Locale;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Detects typographic spaces, quotation marks and dashes pasted from web pages and word processors.
+ * Detects the characters that web pages, word processors and input methods leave in a line, and
+ * that are not what they seem to be. Each result is a message with the fix.
  */
 public final class Typography {
-  /** The UTF-8 encodings of the characters. */
-  private static final Pattern CHARACTERS =
-      Pattern.compile("\u00c2\u00a0|\u00e2\u0080[\u0093\u0094\u0098-\u009e]|\u00e2\u0088\u0092");
+  private static final Pattern PLAIN = Pattern.compile("[ -~\\t\\f\\r]*+");
+
+  /**
+   * Separators, format and control characters, and the blanks that Unicode files under letters,
+   * marks and symbols. Joiners and variation selectors are in order within other scripts and emoji.
+   */
+  private static final Pattern INVISIBLE =
+      Pattern.compile(
+          "[\\p{Z}\\p{Cf}\\p{Cc}\\u034f\\u115f\\u1160\\u2800\\u3164\\uffa0"
+              + "&&[^ \\t\\f\\r\\u200c\\u200d]]"
+              + "|(?<!\\P{ASCII})[\\u200c\\u200d\\p{InVariationSelectors}]");
+
+  /** Quotation marks, dashes and full-width ASCII, unless they are part of non-ASCII text. */
+  private static final Pattern LOOKALIKE =
+      Pattern.compile(
+          "(?<![\\p{L}&&\\P{ASCII}])"
+              + "[\\p{Pi}\\p{Pf}\\p{Pd}\\u201a\\u201e\\u2212\\uff01-\\uff5e&&\\P{ASCII}]"
+              + "(?![\\p{L}&&\\P{ASCII}])");
+
+  /** Adjacent bytes above 127, other than a run of spaces, are letters of an unknown charset. */
+  private static final Pattern FOREIGN_TEXT =
+      Pattern.compile("(?!\\xa0+(?!\\P{ASCII}))\\P{ASCII}{2,}");
 
   private Typography() {}
 
-  /** Warns about the first such character in a line. */
-  public static void warnOfTypographicCharacter(Place place, String line) {
-    Matcher found = CHARACTERS.matcher(line);
-    if (!found.find()) {
-      return;
+  /** Describes the first invisible character of a line, or else the first lookalike. */
+  public static Optional<String> describeOddCharacter(String line) {
+    return describeInvisibleCharacter(line).or(() -> describeLookalike(line));
+  }
+
+  /** For free text, in which typographic punctuation may be intended. */
+  public static Optional<String> describeInvisibleCharacter(String line) {
+    return find(INVISIBLE, line).map(Typography::describeInvisible);
+  }
+
+  private static String describeInvisible(int character) {
+    if (character == 0xa0) {
+      return "the line contains a non-breaking space; replace it with a plain space";
     }
-    if (found.group().endsWith("\u00a0")) {
-      place.warn("the line contains a non-breaking space; replace it with a plain space");
-    } else {
-      place.warn(
-          "%s is a typographic character; replace it with its ASCII form",
-          ConfigText.quoted(found.group()));
+    String name = Character.getName(character).toLowerCase(Locale.ROOT);
+    return Character.getType(character) == Character.SPACE_SEPARATOR
+        ? "the line contains U+%04X (%s); replace it with a plain space".formatted(character, name)
+        : "the line contains the invisible character U+%04X (%s); remove it, or type the line again"
+            .formatted(character, name);
+  }
+
+  private static Optional<String> describeLookalike(String line) {
+    return find(LOOKALIKE, line)
+        .map(Character::toString)
+        .map(
+            it ->
+                "\"%s\" is a %s character; replace it with its ASCII form"
+                    .formatted(it, isFullWidth(it) ? "full-width" : "typographic"));
+  }
+
+  private static boolean isFullWidth(String character) {
+    return PLAIN.matcher(Normalizer.normalize(character, Normalizer.Form.NFKC)).matches();
+  }
+
+  private static Optional<Integer> find(Pattern characters, String line) {
+    if (PLAIN.matcher(line).matches()) {
+      return Optional.empty();
     }
+    Matcher found = characters.matcher(decode(line));
+    return found.find() ? Optional.of(found.group().codePointAt(0)) : Optional.empty();
+  }
+
+  /** A line that is not UTF-8 was most likely saved on Windows. */
+  private static String decode(String bytes) {
+    String text = new String(bytes.getBytes(ISO_8859_1), UTF_8);
+    if (text.indexOf('\ufffd') < 0) {
+      return text;
+    }
+    String isolated = FOREIGN_TEXT.matcher(bytes).replaceAll("?");
+    return new String(isolated.getBytes(ISO_8859_1), Charset.forName("windows-1252"));
   }
 }

@@ -2,6 +2,7 @@ package heartbeat4j.daemon.config;
 
 import heartbeat4j.config.ConfigResult;
 import heartbeat4j.config.diagnostics.Problem;
+import heartbeat4j.config.diagnostics.ProblemDigest;
 import heartbeat4j.config.model.Heartbeat3Notes;
 import heartbeat4j.linux.log.Log;
 import heartbeat4j.protocol.model.Notice;
@@ -22,7 +23,8 @@ public final class ConfigProblemLog {
   }
 
   public static void log(List<Problem> problems, boolean withHeartbeat3Note) {
-    Heartbeat3Notes.mergeOrRemove(problems, withHeartbeat3Note).forEach(problem -> log(problem));
+    ProblemDigest.of(Heartbeat3Notes.mergeOrRemove(problems, withHeartbeat3Note))
+        .forEach(problem -> log(problem));
   }
 
   private static void log(Problem problem) {

@@ -12,6 +12,7 @@ import heartbeat4j.config.diagnostics.Problem;
 import heartbeat4j.config.diagnostics.Severity;
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.Configuration;
+import heartbeat4j.config.secrets.MessageMasker;
 import heartbeat4j.config.syntax.PlainText;
 import heartbeat4j.linux.ByteText;
 import heartbeat4j.protocol.model.resource.Resource;
@@ -34,7 +35,7 @@ public final class DirectorFiles {
   static final String DEFAULT_NAME = "ldirectord.cf";
 
   /** Enough for thousands of real servers; a larger file is rejected. */
-  private static final int BYTES_MAX = 4_000_000;
+  public static final int BYTES_MAX = 4_000_000;
 
   private static final List<Path> NFT =
       List.of(Path.of("/usr/sbin/nft"), Path.of("/sbin/nft"), Path.of("/usr/bin/nft"));
@@ -200,7 +201,7 @@ public final class DirectorFiles {
   }
 
   private static List<String> printableLines(List<String> lines) {
-    return lines.stream().map(ConfigText::printable).toList();
+    return lines.stream().map(ConfigText::printable).map(MessageMasker::maskByContext).toList();
   }
 
   private static Problem printableProblem(String file, Problem finding) {

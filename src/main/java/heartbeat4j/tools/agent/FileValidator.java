@@ -2,6 +2,7 @@ package heartbeat4j.tools.agent;
 
 import heartbeat4j.config.ConfigResult;
 import heartbeat4j.config.diagnostics.Problem;
+import heartbeat4j.config.diagnostics.ProblemDigest;
 import heartbeat4j.config.diagnostics.Severity;
 import heartbeat4j.config.host.Prerequisites;
 import heartbeat4j.config.model.Configuration;
@@ -54,8 +55,7 @@ record FileValidator(Path directory, DaemonEndpoint daemon) {
   }
 
   private static List<String> texts(StagedConfig files, Predicate<Problem> filter) {
-    return files.problems().stream()
-        .filter(filter)
+    return ProblemDigest.of(files.problems().stream().filter(filter).toList()).stream()
         .map(Problem::toString)
         .collect(Collectors.toCollection(ArrayList::new));
   }

@@ -19,7 +19,8 @@ final class KeyFile {
 
   /** Empty if the text is invalid. */
   static Optional<AuthKeys> parse(String text) {
-    return AuthKeysParser.parse(ConfigFiles.AUTHKEYS, PlainText.normalize(text), new Problems());
+    return AuthKeysParser.parse(
+        ConfigFiles.AUTHKEYS, PlainText.normalize(text), new Problems(Problems.Mask.NONE));
   }
 
   static AuthKeys.Key randomKey(int number, AuthKeys.Method method) {

@@ -4,6 +4,7 @@ import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import heartbeat4j.config.ConfigResult;
 import heartbeat4j.config.diagnostics.Problem;
+import heartbeat4j.config.diagnostics.ProblemDigest;
 import heartbeat4j.config.diagnostics.Severity;
 import heartbeat4j.config.explain.ConfigSummary;
 import heartbeat4j.config.explain.Explanation;
@@ -126,8 +127,9 @@ public final class CheckCommand implements Callable<Integer> {
               + ": "
               + formatCounts(problems));
       balancers.forEach(balancer -> out.println(formatVerdict(balancer, result)));
-      problems.forEach(out::println);
-      balancers.forEach(balancer -> balancer.problems().forEach(out::println));
+      List<Problem> all = new ArrayList<>(problems);
+      balancers.forEach(balancer -> all.addAll(balancer.problems()));
+      ProblemDigest.of(all).forEach(out::println);
       daemon.stream()
           .flatMap(CheckCommand::runtimeProblems)
           .forEach(problem -> out.println("running now: " + problem));
@@ -234,7 +236,8 @@ public final class CheckCommand implements Callable<Integer> {
     };
   }
 
-  private static String formatCounts(List<Problem> problems) {
+  private static String formatCounts(List<Problem> all) {
+    List<Problem> problems = ProblemDigest.of(all);
     return formatCount(problems, Severity.ERROR)
         + ", "
         + formatCount(problems, Severity.WARNING)

@@ -1,8 +1,10 @@
 package heartbeat4j.tools.config;
 
 import heartbeat4j.config.ConfigFiles;
+import heartbeat4j.config.diagnostics.ProblemDigest;
 import heartbeat4j.config.diagnostics.Severity;
 import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.daemon.config.DirectorFiles;
 import heartbeat4j.daemon.config.HostName;
 import heartbeat4j.tools.migrate.ImportResult;
 import heartbeat4j.tools.migrate.KeepalivedImport;
@@ -92,7 +94,7 @@ public final class ImportCommand implements Callable<Integer> {
     PrintWriter out = spec.commandLine().getOut();
     try {
       Path first = files.getFirst();
-      String text = readFile(first);
+      String text = readFile(first, DirectorFiles.BYTES_MAX);
       return LdirectordImport.isLdirectordFile(first.toString(), text)
           ? importLdirectord(LdirectordImport.run(first.toString(), text), out)
           : importKeepalived(out);
@@ -155,13 +157,14 @@ public final class ImportCommand implements Callable<Integer> {
       ImportResult imported, ToIntFunction<ImportResult.Ready> write, PrintWriter out) {
     return switch (imported) {
       case ImportResult.Refused(var errors) -> {
-        errors.forEach(out::println);
-        long count = errors.stream().filter(it -> it.severity() == Severity.ERROR).count();
+        ProblemDigest.of(errors).forEach(out::println);
+        long count =
+            ProblemDigest.of(errors).stream().filter(it -> it.severity() == Severity.ERROR).count();
         out.println("nothing is written: " + formatCount(count, "error"));
         yield CheckCommand.INVALID;
       }
       case ImportResult.Unusable(var problems) -> {
-        problems.forEach(out::println);
+        ProblemDigest.of(problems).forEach(out::println);
         out.println("nothing is written: heartbeat would not start with the new files");
         yield CheckCommand.INVALID;
       }
@@ -177,7 +180,11 @@ public final class ImportCommand implements Callable<Integer> {
     List<Input> inputs = new ArrayList<>();
     for (int i = 0; i < files.size(); i++) {
       Path file = files.get(i);
-      inputs.add(new Input(nodeNameForFile(i), file.normalize().toString(), readFile(file)));
+      inputs.add(
+          new Input(
+              nodeNameForFile(i),
+              file.normalize().toString(),
+              readFile(file, ConfigFiles.BYTES_MAX)));
     }
     if (inputs.stream().map(Input::node).distinct().count() < inputs.size()) {
       throw usageError(
@@ -220,17 +227,17 @@ public final class ImportCommand implements Callable<Integer> {
     return additional;
   }
 
-  private static String readFile(Path file) throws IOException {
+  private static String readFile(Path file, int bytesMax) throws IOException {
     byte[] bytes;
     try (var in = Files.newInputStream(file)) {
-      bytes = in.readNBytes(ConfigFiles.BYTES_MAX + 1);
+      bytes = in.readNBytes(bytesMax + 1);
     } catch (NoSuchFileException e) {
       throw new IOException(file + ": there is no such file", e);
     } catch (IOException e) {
       throw new IOException(file + " cannot be read: " + e.getMessage(), e);
     }
-    if (bytes.length > ConfigFiles.BYTES_MAX) {
-      throw new IOException(file + " is larger than " + ConfigFiles.BYTES_MAX + " bytes");
+    if (bytes.length > bytesMax) {
+      throw new IOException(file + " is larger than " + bytesMax + " bytes");
     }
     return ConfigFiles.decode(bytes);
   }

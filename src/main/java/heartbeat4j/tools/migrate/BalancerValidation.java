@@ -4,6 +4,7 @@ import heartbeat4j.balancer.config.DirectorFileParser;
 import heartbeat4j.balancer.config.FileLayout;
 import heartbeat4j.balancer.model.DirectorFile;
 import heartbeat4j.config.diagnostics.Problem;
+import heartbeat4j.config.diagnostics.Problems;
 import heartbeat4j.config.diagnostics.Severity;
 import heartbeat4j.config.diagnostics.SourcePosition;
 import heartbeat4j.config.model.ConfigText;
@@ -102,22 +103,27 @@ final class BalancerValidation {
   /** Returns one task per cause, listing all affected lines. */
   private static List<String> formatTasksByCause(String format, List<Problem> errors, String text) {
     List<String> lines = text.lines().toList();
+    Problems.Mask mask = DirectorFileParser.newMasker(text);
     Map<String, List<Problem>> byCause =
         errors.stream()
             .collect(Collectors.groupingBy(Problem::text, LinkedHashMap::new, Collectors.toList()));
     return byCause.entrySet().stream()
-        .map(cause -> format.formatted(formatLocation(cause.getValue(), lines), cause.getKey()))
+        .map(
+            cause ->
+                format.formatted(formatLocation(cause.getValue(), lines, mask), cause.getKey()))
         .map(ConfigText::printable)
         .toList();
   }
 
   /** {@code ldirectord.cf:4,9 (virtual = 192.0.2.10:80)}; the first line is quoted. */
-  private static String formatLocation(List<Problem> errors, List<String> lines) {
+  private static String formatLocation(
+      List<Problem> errors, List<String> lines, Problems.Mask mask) {
+    int first = errors.getFirst().line();
     return "%s:%s (%s)"
         .formatted(
             LdirectordImport.LDIRECTORD_CF,
             errors.stream().map(it -> "" + it.line()).collect(Collectors.joining(",")),
-            lines.get(errors.getFirst().line() - 1).strip());
+            mask.apply(LdirectordImport.LDIRECTORD_CF, first, lines.get(first - 1).strip()));
   }
 
   private static List<String> nameResolutionTask(String condition, Set<String> names) {

@@ -8,6 +8,8 @@ import heartbeat4j.config.diagnostics.Problems;
 import heartbeat4j.config.diagnostics.Severity;
 import heartbeat4j.config.diagnostics.SourcePosition;
 import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.config.secrets.ConfigFormat;
+import heartbeat4j.config.secrets.MessageMasker;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.tools.migrate.keepalived.Accounts;
 import heartbeat4j.tools.migrate.keepalived.KeepalivedConfig;
@@ -56,12 +58,12 @@ public final class KeepalivedImport {
       Accounts accounts,
       String key,
       ImportCoverage coverage) {
-    this.problems = newProblems(inputs.getFirst().file());
     this.coverage = coverage;
     this.peers = peers;
     this.ids = ids;
     List<String> mainFiles = inputs.stream().map(Input::file).toList();
     this.remarks = new Remarks(mainFiles);
+    this.problems = newProblems(inputs.getFirst().file(), remarks);
     this.includes = new Includes(sources, mainFiles, coverage, remarks);
     this.accounts = accounts;
     this.key = key;
@@ -122,8 +124,8 @@ public final class KeepalivedImport {
   }
 
   /** Collects the errors in the input; anything less serious goes to {@link Remarks}. */
-  static Problems newProblems(String file) {
-    return new Problems(file, ERRORS_MAX, 0);
+  static Problems newProblems(String file, Remarks remarks) {
+    return new Problems(file, ERRORS_MAX, 0, remarks.masker());
   }
 
   private ImportResult convert(List<Input> inputs) {
@@ -345,10 +347,14 @@ public final class KeepalivedImport {
       return problem;
     }
     String line = text.lines().skip(problem.line() - 1L).findFirst().orElse("");
-    return new Problem(
-        problem.file(),
-        problem.line(),
-        problem.severity(),
-        problem.text() + "; the generated line is: " + ConfigText.printable(line));
+    String masked =
+        new MessageMasker()
+            .addFile(problem.file(), formatOf(problem.file()), text)
+            .apply(problem.file(), problem.line(), ConfigText.printable(line));
+    return problem.withText(problem.text() + "; the generated line is: " + masked);
+  }
+
+  private static ConfigFormat formatOf(String file) {
+    return file.equals(ConfigFiles.HA_CF) ? ConfigFormat.HA_CF : ConfigFormat.HARESOURCES;
   }
 }

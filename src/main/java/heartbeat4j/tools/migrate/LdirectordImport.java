@@ -31,8 +31,8 @@ public final class LdirectordImport {
 
   /** Parses the file and returns its canonical form. */
   public static ImportResult run(String file, String text) {
-    Problems problems = KeepalivedImport.newProblems(file);
     Remarks remarks = new Remarks();
+    Problems problems = KeepalivedImport.newProblems(file, remarks);
     FileLayout layout = parseAndReportProblems(file, text, problems, remarks);
     if (problems.hasErrors()) {
       return new ImportResult.Refused(problems.toSortedList());

@@ -2,6 +2,7 @@ package heartbeat4j.tools.plan;
 
 import heartbeat4j.config.ConfigResult;
 import heartbeat4j.config.diagnostics.Problem;
+import heartbeat4j.config.diagnostics.ProblemDigest;
 import heartbeat4j.config.diagnostics.Severity;
 import heartbeat4j.config.model.Configuration;
 import heartbeat4j.daemon.config.ConfigReader;
@@ -191,7 +192,7 @@ public final class PlanCommand implements Callable<Integer> {
     if (json) {
       out.println(PlanJson.formatPlan(plan, problems, needsRestart));
     } else {
-      problems.forEach(out::println);
+      ProblemDigest.of(problems).forEach(out::println);
       PlanView.lines(change, plan, needsRestart).forEach(out::println);
     }
     out.flush();
@@ -204,7 +205,7 @@ public final class PlanCommand implements Callable<Integer> {
     if (json) {
       out.println(PlanJson.formatNoPlan(reason, problems, needsRestart));
     } else {
-      problems.forEach(out::println);
+      ProblemDigest.of(problems).forEach(out::println);
       needsRestart.forEach(it -> out.println("ha: " + it));
       out.println("ha: no plan: " + reason);
     }

@@ -196,6 +196,7 @@ public final class Preprocessor {
       if (again) {
         coverage.markConsumed(line);
         line = Lexer.withoutComment(line.withText(text));
+        remarks.masker().addExpansion(line.file(), line.number(), line.text());
         again = line.text().startsWith("@") || line.text().contains("$");
       }
     }

@@ -6,6 +6,7 @@ import com.google.errorprone.annotations.FormatMethod;
 import com.google.errorprone.annotations.FormatString;
 import heartbeat4j.config.diagnostics.SourcePosition;
 import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.config.secrets.MessageMasker;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -23,6 +24,7 @@ public final class Remarks {
 
   private final TreeSet<Remark> remarks = new TreeSet<>();
   private final Set<String> mainFiles;
+  private final MessageMasker masker = new MessageMasker();
 
   /** Creates a collector for the import of one host. */
   public Remarks() {
@@ -34,14 +36,23 @@ public final class Remarks {
     this.mainFiles = Set.copyOf(mainFiles);
   }
 
+  /** Masks the remarks; each input file must be added to it. */
+  public MessageMasker masker() {
+    return masker;
+  }
+
+  private void add(SourcePosition place, Remark.Kind kind, String text) {
+    remarks.add(new Remark(place, kind, masker.apply(place.file(), place.line(), text)));
+  }
+
   @FormatMethod
   public void reportDifferent(SourcePosition place, @FormatString String format, Object... values) {
-    remarks.add(new Remark(place, Remark.Kind.DIFFERENT, String.format(format, values)));
+    add(place, Remark.Kind.DIFFERENT, String.format(format, values));
   }
 
   @FormatMethod
   public void reportOmitted(SourcePosition place, @FormatString String format, Object... values) {
-    remarks.add(new Remark(place, Remark.Kind.LEFT_OUT, String.format(format, values)));
+    add(place, Remark.Kind.LEFT_OUT, String.format(format, values));
   }
 
   /** Reports a statement, including its block, as not imported. */
@@ -54,7 +65,7 @@ public final class Remarks {
   /** Reports an error with which keepalived runs, and which has the same effect here. */
   @FormatMethod
   public void reportTolerated(SourcePosition place, @FormatString String format, Object... values) {
-    remarks.add(new Remark(place, Remark.Kind.TOLERATED, String.format(format, values)));
+    add(place, Remark.Kind.TOLERATED, String.format(format, values));
   }
 
   /** Reports a tolerated error that invalidates a statement, including its block. */
@@ -75,9 +86,7 @@ public final class Remarks {
         keyword.place(),
         "unknown keyword %s is ignored, as in keepalived%s",
         ConfigText.quoted(keyword.text()),
-        keyword.text().contains(TextNormalizer.NO_BREAK_SPACE)
-            ? "; it contains a no-break space"
-            : KnownKeywords.suggestCorrection(block, keyword.text()));
+        KnownKeywords.suggestCorrection(block, keyword.text()));
   }
 
   /** Suggests a similar name among those that the input defines. */
@@ -88,7 +97,7 @@ public final class Remarks {
   /** Records a fact that changes no behaviour; all other remarks become remaining steps. */
   @FormatMethod
   public void note(SourcePosition place, @FormatString String format, Object... values) {
-    remarks.add(new Remark(place, Remark.Kind.NOTE, String.format(format, values)));
+    add(place, Remark.Kind.NOTE, String.format(format, values));
   }
 
   /** Notes that a statement, including its block, is not needed. */
