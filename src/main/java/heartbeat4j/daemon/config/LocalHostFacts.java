@@ -10,6 +10,7 @@ import heartbeat4j.linux.address.AddressResource;
 import heartbeat4j.linux.address.AddressScripts;
 import heartbeat4j.linux.address.NetworkSnapshot;
 import heartbeat4j.linux.address.ReversePathFilter;
+import heartbeat4j.linux.address.ScriptLocator;
 import heartbeat4j.linux.netlink.InterfaceAddress;
 import heartbeat4j.linux.netlink.InterfaceState;
 import heartbeat4j.linux.netlink.Netlink;
@@ -264,6 +265,7 @@ public final class LocalHostFacts implements HostFacts {
         .filter(path -> fileKind(path) == FileKind.EXECUTABLE)
         .findFirst()
         .map(path -> AddressScripts.installed().bundledIfSuperseded(ByteText.toPath(path)))
+        .or(() -> ScriptLocator.bundledFallback(name, AddressScripts.installed()))
         .map(ByteText::of);
   }
 
