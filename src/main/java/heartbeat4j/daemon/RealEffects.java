@@ -106,7 +106,8 @@ final class RealEffects implements Effects {
             components.storageGuard(),
             components.vipManager(),
             components.leases(),
-            components.director());
+            components.director(),
+            components.monitorWarnings());
     this.addresses = new RealAddressEffects(context, components, resources);
   }
 

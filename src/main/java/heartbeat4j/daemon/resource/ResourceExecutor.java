@@ -64,6 +64,7 @@ public final class ResourceExecutor implements AutoCloseable {
   private final ResourceAdapters adapters;
   private final AgentTimeoutQueries agentQueries;
   private final ApplicationChecks applicationChecks;
+  private final MonitorWarnings monitorWarnings;
   private final FailedScripts failures = new FailedScripts(Log::write);
 
   /** Running built-in operations that were not aborted, and so may fall back to their script. */
@@ -80,8 +81,10 @@ public final class ResourceExecutor implements AutoCloseable {
       StorageGuard storage,
       VipManager vips,
       KernelLeases leases,
-      DirectorManager director) {
+      DirectorManager director,
+      MonitorWarnings monitorWarnings) {
     this.context = context;
+    this.monitorWarnings = monitorWarnings;
     this.runner = runner;
     this.storage = storage;
     this.vips = vips;
@@ -141,7 +144,10 @@ public final class ResourceExecutor implements AutoCloseable {
         check.get(),
         context.scriptEnvironment().forOperatorCommands(configuration.env()),
         job.limit(),
-        result -> reportResult(job, result));
+        result -> {
+          context.runOnEventLoop(() -> monitorWarnings.record(job, check.get(), result));
+          reportResult(job, result);
+        });
   }
 
   public void queryAddresses(AddressAction.Query command) {
