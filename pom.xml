@@ -27,8 +27,8 @@
     <!-- The profiles "smoke" and "rest" select tests with these JUnit tag expressions. -->
     <unit.tags/>
     <live.tags/>
-    <!-- Only the profile "release-tests" runs the tests of the release files and of other platforms. -->
-    <live.excludedTags>release</live.excludedTags>
+    <!-- Only the profiles "release-tests" and "services" run the tests with these tags. -->
+    <live.excludedTags>release | services</live.excludedTags>
     <!-- The profile "coverage" sets this to the JVM option that loads JaCoCo. -->
     <coverage.agent/>
     <format.mode>check</format.mode>
@@ -940,6 +940,24 @@
       <id>release-tests</id>
       <properties>
         <live.tags>release</live.tags>
+        <live.excludedTags/>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <skipTests>true</skipTests>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- Only the tests with real services; test/run builds their Debian system first. -->
+    <profile>
+      <id>services</id>
+      <properties>
+        <live.tags>services</live.tags>
         <live.excludedTags/>
       </properties>
       <build>

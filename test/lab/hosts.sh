@@ -42,6 +42,7 @@ With LAB_PACKAGES, only the files of those Debian packages are copied from the m
 With LAB_INIT=systemd each host has a systemd of its own as process 1 (systemd.sh).
 HEARTBEAT_LAZY_JIT is passed to the hosts' commands and to the services of their systemd.
 With LAB_SYSTEM=own a host has a private overlay of the root file system (system.sh).
+With LAB_IMAGE=ARCHIVE and LAB_INIT=systemd the hosts boot that Debian system instead (image.sh).
 With LAB_DISK=own the daemon's state and logs are on a disk that the command short can freeze.
 With LAB_SHARED_DISK=on all hosts have one disk with ext4, to mount on /run/data (shared-disk.sh).
 Exit codes: 0 success, 1 failure, 2 usage error, 4 not possible on this machine.
@@ -166,8 +167,10 @@ process_one() {
     # The old /proc is still mounted, so this is the pid as seen from outside.
     read -r pid _ </proc/self/stat
     set -e
-    [ "$host" = switch ] || arrange_disk "$host"
-    on_shared_disk "$host" arrange_shared
+    if [ -z "${LAB_IMAGE:-}" ]; then
+        [ "$host" = switch ] || arrange_disk "$host"
+        on_shared_disk "$host" arrange_shared
+    fi
     if [ "${LAB_SYSTEM:-}" = own ] && [ "$host" != switch ]; then
         # shellcheck source=/dev/null
         . "${self%/*}/system.sh"
@@ -181,9 +184,14 @@ process_one() {
     find_started $$
     echo "$pid $started" >"$lab/$host/init.new"
     mv "$lab/$host/init.new" "$lab/$host/init"
+    if [ -n "${LAB_IMAGE:-}" ]; then
+        load_image
+        enter_image "$host"
+    fi
     # The function boot waits for this line.
     echo booted
     if [ "${LAB_INIT:-}" = systemd ] && [ "$host" != switch ]; then
+        if [ -n "${LAB_IMAGE:-}" ]; then boot_image >&2; fi
         exec bash "${self%/*}/systemd.sh" >&2
     fi
     exec >/dev/null 2>&1
@@ -383,6 +391,12 @@ up() {
     echo "${LAB_PATH:-/usr/share/heartbeat}" >"$lab/path"
     printf '%s\n' "$@" >"$lab/names"
     if [ "${LAB_SHARED_DISK:-}" = on ]; then load_shared_disk && make_shared_disk "$@"; fi
+    if [ -n "${LAB_IMAGE:-}" ]; then
+        load_image
+        unpack_image
+        # shellcheck disable=SC2181 # As a condition, the function would ignore its "set -e".
+        [ $? = 0 ] || fail "LAB_IMAGE=$LAB_IMAGE cannot be unpacked"
+    fi
     boot switch
     wire_switch
     find_cards
@@ -422,6 +436,8 @@ power_on() {
     find_cards
     # A host that switched itself off may have left its cables.
     unplug "$1" "${cards[@]}"
+    # After a shutdown, its cgroups remain too.
+    [ -z "${LAB_IMAGE:-}" ] || await_off "$1"
     boot "$1"
     wire "$1" "${cards[@]}"
 }
@@ -589,6 +605,9 @@ load_shortages() { . "${self%/*}/shortages.sh"; }
 
 # shellcheck source=/dev/null
 load_shared_disk() { . "${self%/*}/shared-disk.sh"; }
+
+# shellcheck source=/dev/null
+load_image() { . "${self%/*}/image.sh"; }
 
 # on_shared_disk HOST FUNCTION: does nothing for a host without one
 on_shared_disk() { [ ! -s "$lab/$1/loop" ] || { load_shared_disk && with_shared_disk "$@"; }; }

@@ -45,6 +45,7 @@ final class Lab implements AutoCloseable {
     environment.put("LAB_LINKS", Integer.toString(links));
     environment.put("LAB_INIT", "");
     environment.put("LAB_SYSTEM", "");
+    environment.put("LAB_IMAGE", "");
     environment.put("LAB_DISK", "");
     environment.put("LAB_SHARED_DISK", "");
     environment.put("LAB_PACKAGES", "heartbeat resource-agents cluster-glue nginx-common");
@@ -113,6 +114,22 @@ final class Lab implements AutoCloseable {
   static Lab withProductionJvm(Pair pair, String... names) {
     return withSystemd(
         pair, Map.of("LAB_INIT", "systemd", "LAB_SYSTEM", "own", LAZY_JIT, ""), names);
+  }
+
+  /** Hosts that boot the Debian system in that archive, and share the disk /dev/sdb1. */
+  static Lab withImage(Path archive, String... names) {
+    return withSystemd(
+        Pair.JJ,
+        Map.of(
+            "LAB_INIT",
+            "systemd",
+            "LAB_IMAGE",
+            archive.toAbsolutePath().toString(),
+            "LAB_JAVA",
+            System.getProperty("java.home"),
+            "LAB_SHARED_DISK",
+            "on"),
+        names);
   }
 
   /** Like {@link #up}, but without JUnit assumptions, for use outside a test. */
