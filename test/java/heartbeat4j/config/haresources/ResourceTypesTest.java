@@ -152,6 +152,19 @@ class ResourceTypesTest {
   }
 
   @Test
+  void nfsExportAfterTheLastAddressCausesAWarning() {
+    host.files.put(AGENTS + "exportfs", FileKind.EXECUTABLE);
+    host.files.put("/etc/ha.d/conf/OCF/exportfs/a", FileKind.PLAIN);
+    host.files.put("/etc/ha.d/conf/OCF/exportfs/b", FileKind.PLAIN);
+
+    assertWarning("192.0.2.9 OCF::exportfs::a", "put the address after the export");
+    assertWarning("OCF::exportfs::a 192.0.2.9 OCF::heartbeat::exportfs::b", "exportfs::b\" starts");
+    assertEquals(List.of(), warnings("OCF::exportfs::a OCF::exportfs::b 192.0.2.9"));
+    assertEquals(List.of(), warnings("192.0.2.8 OCF::exportfs::a 192.0.2.9"));
+    assertEquals(List.of(), warnings("OCF::exportfs::a"));
+  }
+
+  @Test
   void aSecondFloatingIpIsReportedOnlyOnDigitalOcean() {
     host.scripts.add("floatip");
     host.files.put("/etc/ha.d/floatip.conf", FileKind.PLAIN);

@@ -15,6 +15,7 @@ import heartbeat4j.protocol.model.policy.AddressLease;
 import heartbeat4j.protocol.model.resource.AddressArgument;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.protocol.model.resource.ResourceIdentity;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -68,6 +69,7 @@ final class ResourceWarnings {
     }
     group.resources().forEach(resource -> check(place, resource));
     checkCapabilities(place, group);
+    checkNfsExportOrder(place, group);
     exclusion.checkGroup(place, group);
   }
 
@@ -120,6 +122,26 @@ final class ResourceWarnings {
           place.warn("%s", capability.missingMessage());
         }
       }
+    }
+  }
+
+  /** An NFS client waits for a server that is away, but not for an export that is missing. */
+  private static void checkNfsExportOrder(Place place, Group group) {
+    Optional<Resource> lastAddress = Optional.empty();
+    Optional<Resource> laterExport = Optional.empty();
+    for (Resource resource : group.resources()) {
+      if (ResourceIdentity.of(resource).kind() == ResourceIdentity.Kind.ADDRESS) {
+        lastAddress = Optional.of(resource);
+        laterExport = Optional.empty();
+      } else if (resource.text().matches("OCF::([^:]+::)?exportfs::[^:]+")) {
+        laterExport = Optional.of(resource);
+      }
+    }
+    if (lastAddress.isPresent() && laterExport.isPresent()) {
+      place.warn(
+          "%s starts after the address %s and stops before it, so NFS clients get \"Stale file"
+              + " handle\" when the group moves; put the address after the export",
+          ConfigText.quoted(laterExport.get().text()), ConfigText.quoted(lastAddress.get().text()));
     }
   }
 
