@@ -1,9 +1,10 @@
 #!/bin/bash
-# Two Debian 12 virtual machines, alice and bob, in a network namespace with no route out. As root.
+# Debian 12 virtual machines in a network namespace with no route out: the nodes alice and bob, and
+# dave, a client that needs a kernel with NFS or VLANs. As root.
 #
 #   vm.sh build                  build the disk images, unless they are up to date
-#   vm.sh up                     create the network and the BMCs, and power on both with new disks
-#   vm.sh down                   power off both, remove their disks and the network
+#   vm.sh up                     create the network and the BMCs, and power on the nodes with new disks
+#   vm.sh down                   power off all, remove their disks and the network
 #   vm.sh run HOST COMMAND       run a shell command as root; standard input is passed on
 #   vm.sh put HOST FILE          copy a file to the guest's home directory
 #   vm.sh client COMMAND...      run a program on the network, as 198.51.100.1
@@ -12,16 +13,19 @@
 #   vm.sh on|off HOST            switch the power
 #   vm.sh pause|resume HOST      stop or continue the CPU and its clocks
 #   vm.sh link HOST ethN up|down connect or disconnect a port at the switch
+#   vm.sh cable HOST ethN on|off plug or unplug a cable; unlike with link, the guest loses the carrier
 #
 #          eth0 (LAN)    eth1 (replication)  eth2 (ssh)        BMC (IPMI, admin/SECRET)
 #   alice  198.51.100.5  203.0.113.5/25      203.0.113.205/25  198.51.100.60
 #   bob    198.51.100.6  203.0.113.6/25      203.0.113.206/25  198.51.100.61
+#   dave   198.51.100.9  203.0.113.9/25      203.0.113.209/25
 #   w1     198.51.100.7  203.0.113.7/25      default route: 203.0.113.100
 #   w2     198.51.100.8  203.0.113.8/25
 #   cl     192.0.2.10 to 192.0.2.29, behind 198.51.100.1
 #
 # w1, w2 and cl are network namespaces of this machine, because emulation is slow.
-# Each guest has an empty /dev/vdb and an i6300esb watchdog. Consoles are logged to $VM_DIR/HOST.console.
+# Each guest has an empty /dev/vdb, an i6300esb watchdog, and the unconfigured ports eth3 and eth4 on a
+# switch that passes VLAN tags. The nodes share /dev/vdc. Consoles are logged to $VM_DIR/HOST.console.
 # VM_DIR defaults to target/vm. VM_ACCEL=kvm replaces software emulation, which runs anywhere.
 set -euo pipefail
 self=$(readlink -f "$0")
@@ -29,10 +33,13 @@ dir=$(realpath -m "${VM_DIR:-${self%/*/*/*}/target/vm}")
 namespace=heartbeat-vm-$(cksum <<<"$dir" | cut -d' ' -f1)
 # Without address randomisation, the emulator reuses translated code between processes.
 kernel_line='root=/dev/vda console=ttyS0 loglevel=4 net.ifnames=0 norandmaps nokaslr mitigations=off tsc=reliable'
+# The bridge of each guest's eth0, eth1 and so on.
+switches=(eth0 eth1 eth2 trunk trunk)
 # The guests reach no mirror, so the image has every package that a test installs.
 packages='linux-image-amd64 systemd-sysv udev dbus ifupdown iproute2 iputils-arping iputils-ping
     openssh-server openssl procps psmisc e2fsprogs curl logrotate nftables
-    drbd-utils postgresql resource-agents fence-agents ipmitool ipvsadm ldirectord python3'
+    drbd-utils postgresql resource-agents fence-agents ipmitool ipvsadm ldirectord python3
+    lvm2 nfs-kernel-server ifenslave'
 
 die() {
     echo "${0##*/}: $*" >&2
@@ -43,7 +50,8 @@ number() {
     case $1 in
         alice) echo 5 ;;
         bob) echo 6 ;;
-        *) die "no host $1; there are alice and bob" ;;
+        dave) echo 9 ;;
+        *) die "no host $1; there are alice, bob and dave" ;;
     esac
 }
 
@@ -85,7 +93,8 @@ install_debian() {
             apt-get clean
             rm -r /var/lib/apt/lists/*
             systemctl mask apt-daily.timer apt-daily-upgrade.timer e2scrub_reap.service \
-                ipvsadm.service ldirectord.service"
+                ipvsadm.service ldirectord.service
+            systemctl disable nfs-server.service nfs-client.target rpcbind.service rpcbind.socket"
     rm "$root/etc/ha.d/ldirectord.cf"
     rm -f "$root/usr/sbin/policy-rc.d" "$root/etc/hostname" "$root/var/lib/dbus/machine-id"
     : >"$root/etc/machine-id"
@@ -107,7 +116,7 @@ build() {
     install -m600 "$dir/key" "$home/.ssh/id_ed25519"
     echo 'StrictHostKeyChecking accept-new' >"$home/.ssh/config"
     cp -L "$root/vmlinuz" "$root/initrd.img" "$dir"
-    for host in alice bob; do
+    for host in alice bob dave; do
         n=$(number $host)
         echo $host >"$root/etc/hostname"
         printf 'auto %s\niface %s inet static\n  address %s\n' eth0 eth0 "198.51.100.$n/24" \
@@ -124,9 +133,12 @@ create_network() {
     client ip link set lo up
     for i in 0 1 2; do
         client ip link add eth$i address 52:54:00:00:01:0$i up type bridge
-        for host in alice bob; do
-            client ip tuntap add $host$i mode tap
-            client ip link set $host$i up master eth$i
+    done
+    client ip link add trunk up type bridge
+    for host in alice bob dave; do
+        for i in "${!switches[@]}"; do
+            client ip tuntap add "$host$i" mode tap
+            client ip link set "$host$i" up master "${switches[i]}"
         done
     done
     client ip address add 198.51.100.1/24 dev eth0
@@ -198,10 +210,11 @@ chassis() {
 }
 
 power_on() {
-    local host=$1 n i cards=()
+    local host=$1 n i cards=() shared=()
     n=$(number "$host")
     ! alive "$host" || return 0
-    for i in 0 1 2; do
+    [ "$host" = dave ] || shared=(-drive "file=$dir/shared.data,if=virtio,format=raw,file.locking=off")
+    for i in "${!switches[@]}"; do
         cards+=(-netdev "tap,id=eth$i,ifname=$host$i,script=no,downscript=no"
             -device "virtio-net-pci,netdev=eth$i,mac=52:54:00:00:0$n:0$i,romfile=")
     done
@@ -210,7 +223,7 @@ power_on() {
         -chardev "file,id=console,path=$dir/$host.console,append=on" -serial chardev:console \
         -kernel "$dir/vmlinuz" -initrd "$dir/initrd.img" -append "$kernel_line" \
         -drive "file=$dir/$host.disk,if=virtio" -drive "file=$dir/$host.data,if=virtio,format=raw" \
-        -device virtio-rng-pci -device i6300esb "${cards[@]}"
+        "${shared[@]}" -device virtio-rng-pci -device i6300esb "${cards[@]}"
 }
 
 power_off() {
@@ -227,20 +240,23 @@ up() {
     create_network
     start_bmc alice 198.51.100.60
     start_bmc bob 198.51.100.61
-    for host in alice bob; do
+    for host in alice bob dave; do
         qemu-img create -q -f qcow2 -F raw -b "$dir/$host.base" "$dir/$host.disk"
         truncate -s 256M "$dir/$host.data"
-        power_on $host
     done
+    truncate -s 256M "$dir/shared.data"
+    power_on alice
+    power_on bob
 }
 
 down() {
     local host
-    for host in alice bob; do
+    for host in alice bob dave; do
         terminate $host-bmc
         power_off $host
         rm -f "$dir/$host.disk" "$dir/$host.data"
     done
+    rm -f "$dir/shared.data"
     for host in w1 w2 cl; do
         [ -e "/run/netns/$namespace-$host" ] || continue
         ip netns pids "$namespace-$host" | xargs -r kill || true
@@ -271,6 +287,7 @@ case $#:${1:-} in
     2:pause) monitor "$2" stop ;;
     2:resume) monitor "$2" cont ;;
     4:link) client ip link set "$2${3#eth}" "$4" ;;
+    4:cable) monitor "$2" "set_link $3 $4" ;;
     *:chassis) chassis "${@:2}" ;;
     *)
         sed -n '2,/^set /s/^# \?//p' "$0" >&2

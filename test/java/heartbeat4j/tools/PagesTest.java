@@ -46,6 +46,7 @@ class PagesTest {
           "install.md",
           "migrate-from-heartbeat-3.md",
           "fencing.md",
+          "nfs-on-lvm.md",
           "postgresql-on-drbd.md");
 
   /** Their blocks are a diagram and commands that would load a driver into the host's kernel. */

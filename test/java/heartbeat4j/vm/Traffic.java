@@ -64,6 +64,13 @@ final class Traffic {
     return new Held(new ProcessBuilder(command).redirectErrorStream(true).start());
   }
 
+  /** One TCP connection from a guest that has a copy of the script. */
+  static Held holdFrom(String guest, String address, int port) throws IOException {
+    String client = "python3 traffic.py hold tcp %s %d 1".formatted(address, port);
+    List<String> command = VmLab.command("run", guest, client);
+    return new Held(new ProcessBuilder(command).redirectErrorStream(true).start());
+  }
+
   /** Open TCP connections or UDP flows, without keepalive. */
   static final class Held implements AutoCloseable {
     private final Process process;

@@ -20,10 +20,14 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The two virtual machines of {@code test/lab/vm.sh}, and the network between them. */
+/** The virtual machines of {@code test/lab/vm.sh}, and the network between them. */
 final class VmLab {
   static final String ALICE = "alice";
   static final String BOB = "bob";
+
+  /** The client with a kernel of its own; it is off unless a test powers it on. */
+  static final String DAVE = "dave";
+
   static final List<String> HOSTS = List.of(ALICE, BOB);
   static final Path DIRECTORY = Path.of(System.getenv().getOrDefault("VM_DIR", "target/vm"));
 
@@ -37,6 +41,27 @@ final class VmLab {
   static void up() {
     control("up");
     HOSTS.forEach(VmLab::awaitBoot);
+  }
+
+  static void upWithClient() {
+    control("up");
+    control("on", DAVE);
+    Stream.of(ALICE, BOB, DAVE).forEach(VmLab::awaitBoot);
+  }
+
+  /** Saves the journals, and removes the lab unless {@code -Dvm.keep} is set. */
+  static void down() throws IOException {
+    try {
+      saveJournals();
+    } finally {
+      if (!Boolean.getBoolean("vm.keep")) {
+        control("down");
+      }
+    }
+  }
+
+  static boolean isPoweredOn(String host) {
+    return execute(command("chassis", host, "get", "power")).mustSucceed().line().equals("power:1");
   }
 
   static void awaitBoot(String host) {
