@@ -129,7 +129,7 @@ final class UnsupportedFeatures {
       if (program.perl() && !host.fileExists(ServerCheck.Program.PERL)) {
         problems
             .at(line)
-            .error("external-perl needs %s: apt install perl", ServerCheck.Program.PERL);
+            .error("external-perl needs %s: install the package perl", ServerCheck.Program.PERL);
       }
     } else if (healthCheck instanceof ServerCheck.Http httpCheck) {
       validateCaFile(line, httpCheck.trust());
