@@ -44,7 +44,8 @@ public final class MembershipReport {
   public static void sendIgmp(InetAddress group, int interfaceIndex) throws NativeCallException {
     ByteBuffer report = ByteBuffer.allocate(8).put(IGMP_REPORT).put(4, group.getAddress());
     report.putShort(2, InternetChecksum.of(report.array()));
-    ByteBuffer to = structure(16).putShort(AF_INET).put(4, group.getAddress());
+    byte[] to = new byte[16];
+    inNativeOrder(to).putShort(AF_INET).put(4, group.getAddress());
     try (NativeSocket socket = NativeSocket.open(AF_INET, NativeSocket.RAW, IPPROTO_IGMP);
         Arena arena = Arena.ofConfined()) {
       // An ip_mreqn with only the interface index.
@@ -52,8 +53,7 @@ public final class MembershipReport {
           IPPROTO_IP, IP_MULTICAST_IF, arena.allocateFrom(JAVA_INT, 0, 0, interfaceIndex));
       socket.setOption(IPPROTO_IP, IP_MULTICAST_LOOP, arena.allocateFrom(JAVA_INT, 0));
       socket.setOption(IPPROTO_IP, IP_OPTIONS, arena.allocateFrom(JAVA_BYTE, ROUTER_ALERT_V4));
-      socket.send(
-          report.array(), NativeSocket.DO_NOT_WAIT, arena.allocateFrom(JAVA_BYTE, to.array()));
+      socket.send(report.array(), NativeSocket.DO_NOT_WAIT, arena.allocateFrom(JAVA_BYTE, to));
     }
   }
 
@@ -78,12 +78,12 @@ public final class MembershipReport {
   }
 
   private static MemorySegment socketAddressV6(Arena arena, InetAddress address, int scope) {
-    ByteBuffer bytes =
-        structure(28).putShort(AF_INET6).put(8, address.getAddress()).putInt(24, scope);
-    return arena.allocateFrom(JAVA_BYTE, bytes.array());
+    byte[] bytes = new byte[28];
+    inNativeOrder(bytes).putShort(AF_INET6).put(8, address.getAddress()).putInt(24, scope);
+    return arena.allocateFrom(JAVA_BYTE, bytes);
   }
 
-  private static ByteBuffer structure(int bytes) {
-    return ByteBuffer.allocate(bytes).order(ByteOrder.nativeOrder());
+  private static ByteBuffer inNativeOrder(byte[] structure) {
+    return ByteBuffer.wrap(structure).order(ByteOrder.nativeOrder());
   }
 }
