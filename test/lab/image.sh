@@ -29,7 +29,8 @@ unpack_image() (
 disable_services() {
     local link unit wants=etc/systemd/system/sysinit.target.wants
     for link in etc/rc[2-5].d/S*; do mv "$link" "${link/\/S//K}"; done
-    rm -r etc/systemd/system/*.wants usr/lib/systemd/system/{sysinit,sockets,timers,multi-user}.target.wants
+    # A unit whose alias remains counts as enabled.
+    rm -r etc/systemd/system/*.{wants,service} usr/lib/systemd/system/{sysinit,sockets,timers,multi-user}.target.wants
     mkdir $wants
     for unit in systemd-{journald,journal-flush,tmpfiles-setup}.service systemd-journald-dev-log.socket dbus.socket; do
         ln -s "/usr/lib/systemd/system/$unit" $wants/

@@ -3,10 +3,9 @@ package heartbeat4j.live;
 import static heartbeat4j.live.ServicePair.sh;
 import static heartbeat4j.live.ServicePair.succeeds;
 import static java.util.stream.Collectors.joining;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
-import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
 
@@ -29,7 +28,7 @@ enum Disturbance {
   enum Effect {
     /** The cluster stops nothing, and the same processes keep running. */
     NONE,
-    /** The cluster stops nothing. */
+    /** The cluster stops nothing that runs, and restarts what the package has left stopped. */
     RESTART_BY_PACKAGE,
     /** The service starts again, and no host reboots. */
     RESTART,
@@ -168,24 +167,32 @@ enum Disturbance {
     sh(pair.owner(), suspend(pair) + "sleep %d; kill -CONT $pids || true".formatted(PAUSE_SECONDS));
   }
 
-  /** On the standby first, as an operator would. A replaced file gets a new inode. */
+  /** On the standby first, as an operator would. */
   private static void reinstall(ServicePair pair) {
-    for (LabHost host : List.of(pair.standby(), pair.owner())) {
-      for (RealService service : pair.services()) {
-        String inodes =
-            "dpkg -L %s | grep -E '^(/usr)?/(s?bin|lib)/' | xargs stat -c %%i | cksum"
-                .formatted(service.packages());
-        String before = sh(host, inodes);
-        sh(
-            host,
-            """
-            cd /var/cache/services
-            DEBIAN_FRONTEND=noninteractive dpkg -i $(printf '%%s.deb ' %s) >>/var/log/dpkg.out
-            """
-                .formatted(service.packages()));
-        assertNotEquals(before, sh(host, inodes), "the files of " + service);
-      }
+    for (RealService service : pair.services()) {
+      reinstall(pair.standby(), service);
+      assertEquals(
+          service.isLeftStoppedByItsPackage(),
+          reinstall(pair.owner(), service).equals("inactive"),
+          "the package has left " + service + " stopped");
+      pair.awaitServed(service);
     }
+  }
+
+  /** Returns the state of the unit as dpkg ends. A replaced file gets a new inode. */
+  private static String reinstall(LabHost host, RealService service) {
+    return sh(
+        host,
+        """
+        packages='%s'
+        inodes() { dpkg -L $packages | grep -E '^(/usr)?/(s?bin|lib)/' | xargs stat -c %%i; }
+        before=$(inodes)
+        cd /var/cache/services
+        DEBIAN_FRONTEND=noninteractive dpkg -i $(printf '%%s.deb ' $packages) &>>/var/log/dpkg.out
+        systemctl show --value --property=ActiveState %s
+        [ "$(inodes)" != "$before" ]
+        """
+            .formatted(service.packages(), service.unit()));
   }
 
   private static void shutDown(ServicePair pair) {

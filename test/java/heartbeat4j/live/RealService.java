@@ -264,6 +264,11 @@ enum RealService {
     return installation.packages();
   }
 
+  /** These packages stop their service, and start it again only if it is enabled. */
+  boolean isLeftStoppedByItsPackage() {
+    return this == POSTGRESQL || this == MARIADB || this == POSTFIX;
+  }
+
   String unit() {
     return installation.unit() + ".service";
   }

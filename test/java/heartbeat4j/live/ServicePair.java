@@ -163,7 +163,7 @@ final class ServicePair implements AutoCloseable {
     return host.log("ha-log").lines().anyMatch(line -> reportsFailure(line, service));
   }
 
-  static boolean reportsFailure(String logLine, RealService service) {
+  private static boolean reportsFailure(String logLine, RealService service) {
     return logLine.matches(".* (WARN|ERROR): .*") && logLine.contains(service.resource());
   }
 

@@ -110,10 +110,12 @@ class ServicesIT {
     void assertEffect(Disturbance.Effect effect, RealService service) {
       switch (effect) {
         case NONE -> {
-          assertLeftAlone(service);
+          assertStayed(service, 0);
           assertEquals(invocations.get(service), invocation(service), "the unit's invocation");
         }
-        case RESTART_BY_PACKAGE -> assertLeftAlone(service);
+        // A restart calls stop even if the service is down.
+        case RESTART_BY_PACKAGE ->
+            assertStayed(service, service.isLeftStoppedByItsPackage() ? 1 : 0);
         case RESTART -> {
           assertEquals(List.of(), resets(), "reset hosts");
           assertTrue(pair.owner().holds(service.address()), "the group has moved");
@@ -132,9 +134,9 @@ class ServicesIT {
       }
     }
 
-    private void assertLeftAlone(RealService service) {
+    private void assertStayed(RealService service, int stopCount) {
       assertEquals(List.of(), resets(), "reset hosts");
-      assertEquals(List.of(), stops(service), "stops");
+      assertEquals(stopCount, stops(service).size(), "stops: " + stops(service));
       assertTrue(pair.owner().holds(service.address()), "the group has moved");
     }
 
