@@ -74,14 +74,17 @@ enum Disturbance {
     }
   }
 
-  /** The delay follows the unit's own reload commands; MariaDB and Redis have none. */
+  /**
+   * The delay follows the unit's own reload commands; MariaDB and Redis have none. The "+" exempts
+   * it from the unit's sandbox.
+   */
   private static void reloadSlowly(ServicePair pair) {
     sh(
         pair.owner(),
         """
         units='%s'
         for unit in $units; do
-          printf '[Service]\\nTimeoutStartSec=300\\nExecReload=/bin/sleep %d\\n' |
+          printf '[Service]\\nTimeoutStartSec=300\\nExecReload=+/bin/sleep %d\\n' |
             install -D -m 644 /dev/stdin "/run/systemd/system/$unit.d/slow.conf"
         done
         systemctl daemon-reload
@@ -138,15 +141,18 @@ enum Disturbance {
     }
   }
 
+  /** Every second, because a program may delete a file that it had there. */
   private static void fillTmp(ServicePair pair) {
-    for (LabHost host : pair.hosts()) {
-      assertFalse(succeeds(host, "head -c 100M /dev/zero >/tmp/full"), "/tmp has no limit");
-    }
-    sh(pair.client(), "sleep " + OUTAGE_SECONDS);
-    for (LabHost host : pair.hosts()) {
-      assertFalse(succeeds(host, "echo text >/tmp/full.more"), "/tmp has space");
-      sh(host, "rm /tmp/full*");
-    }
+    sh(
+        pair.owner(),
+        """
+        trap 'rm /tmp/full' EXIT
+        while [ $SECONDS -lt %d ]; do
+          [[ $(head -c 100M /dev/zero 2>&1 >>/tmp/full) = *'No space left'* ]] || exit
+          sleep 1
+        done
+        """
+            .formatted(OUTAGE_SECONDS));
   }
 
   /** First the file system, as for a snapshot of the disk, and then the processes. */
