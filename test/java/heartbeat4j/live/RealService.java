@@ -6,6 +6,7 @@ import java.util.Locale;
  * The table of real services: what {@link ServicesIT} runs, and what the manual lists. Commands are
  * shell text, in which ADDRESS stands for the service's virtual IP.
  */
+@SuppressWarnings("ImmutableEnumChecker") // The records have only strings and constants.
 enum RealService {
   NGINX(
       new Listing("nginx", "nginx", "url=http://ADDRESS/", Storage.NONE),
