@@ -132,7 +132,7 @@ public final class ResourceExclusion {
       for (String checksum : consistency.checksumsOf(resource)) {
         obstacle = obstacle.or(() -> findObstacle(peer, checksum));
       }
-      if (obstacle.equals(Optional.of(Obstacle.CLAIMED)) && runsPerNode(peer, resource)) {
+      if (obstacle.filter(Obstacle::isCopyOnPeer).isPresent() && runsPerNode(peer, resource)) {
         obstacle = Optional.empty();
       }
       if (obstacle.isEmpty() && !repair) {
@@ -242,6 +242,10 @@ public final class ResourceExclusion {
 
     Obstacle(String format) {
       this.format = format;
+    }
+
+    boolean isCopyOnPeer() {
+      return this == NOT_YET_STOPPED || this == CLAIMED;
     }
 
     Optional<Obstacle> when(boolean applies) {
