@@ -71,6 +71,7 @@ final class SimulatedScripts {
   private final Map<String, InjectedFailure> injectedFailures = new TreeMap<>();
   private final Map<ResourceSlot, Long> crashedAt = new TreeMap<>();
   private final Map<ResourceSlot, Integer> crashCounts = new TreeMap<>();
+  private final Map<ResourceSlot, Integer> consecutiveTimeouts = new TreeMap<>();
   private final Map<Verb, Map<GroupName, Long>> failedAt = new EnumMap<>(Verb.class);
   private final TreeSet<ResourceSlot> crashing = new TreeSet<>();
   private final Map<ResourceSlot, Sickness> sick = new TreeMap<>();
@@ -491,6 +492,9 @@ final class SimulatedScripts {
       boolean injectedFailure,
       boolean leased) {
     recordStatusCall(job, slot, killed || injectedFailure);
+    if (job.verb() == Verb.STATUS) {
+      countTimeouts(slot, job.group(), killed);
+    }
     if (job.verb() == Verb.STATUS && injectedFailure && !killed) {
       // In LSB, 4 means that the status is unknown.
       int code = random(job).nextBoolean() ? 4 : 255;
@@ -547,6 +551,19 @@ final class SimulatedScripts {
       world
           .verifier()
           .onOperation(new Operation.Script(machine.name(), job.verb(), job.resource()));
+    }
+  }
+
+  /** Like a crash, {@code fall} status calls in a row that time out use up a monitor's restart. */
+  private void countTimeouts(ResourceSlot slot, GroupName group, boolean timedOut) {
+    int timeouts = timedOut ? consecutiveTimeouts.getOrDefault(slot, 0) + 1 : 0;
+    if (timedOut
+        && world.checks().rules().monitors().stream()
+            .anyMatch(it -> it.group().equals(group) && it.fall() == timeouts)) {
+      crashCounts.merge(slot, 1, Integer::sum);
+      consecutiveTimeouts.remove(slot);
+    } else {
+      consecutiveTimeouts.put(slot, timeouts);
     }
   }
 
