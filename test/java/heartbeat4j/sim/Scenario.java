@@ -311,15 +311,9 @@ final class Scenario {
       case "reset" -> submit(words[3], new OperatorCommand.Fence(machine(words[1]).name()));
       case "confirm" ->
           submit(words[1], new OperatorCommand.ConfirmFence(machine(words[2]).name()));
-      case "carrier",
-          "check",
-          "replace-checks",
-          "failback_window",
-          "die",
-          "sick",
-          "cure",
-          "clear" ->
+      case "carrier", "check", "failback_window", "die", "sick", "cure", "clear" ->
           changeHealth(words);
+      case "replace-checks" -> replaceChecks(machine(words[1]));
       // reason GROUP on MACHINE: prints that node's explanation of the group's state
       case "reason" -> showReason(new GroupName(words[1]), machine(words[3]));
       // seen MACHINE by MACHINE answers|port_closed|other_key|other_name [DETAIL]
@@ -437,8 +431,6 @@ final class Scenario {
       }
       // check NAME on MACHINE good|bad|missing
       case "check" -> setCheck(machine(words[3]), new CheckName(words[1]), words[4]);
-      // replace-checks MACHINE: a reload gives all its checks another URL or command
-      case "replace-checks" -> replaceChecks(machine(words[1]));
       // failback_window open|closed
       case "failback_window" -> world().checks().openWindow(words[1].equals("open"));
       // die RESOURCE on MACHINE [always]: it crashes; with "always", after each start too
@@ -460,6 +452,7 @@ final class Scenario {
     }
   }
 
+  /** A reload gives all checks of the machine another URL or command. */
   private void replaceChecks(Machine on) {
     HealthRules rules = world().checks().rules();
     var replaced =

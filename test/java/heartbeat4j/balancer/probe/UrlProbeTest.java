@@ -41,7 +41,7 @@ class UrlProbeTest {
 
   @TempDir Path directory;
   private final List<AutoCloseable> resources = new ArrayList<>();
-  private volatile HostAddresses.Resolver resolver = _ -> new InetAddress[] {LOOPBACK};
+  private volatile ResolvedNames.Resolver resolver = _ -> new InetAddress[] {LOOPBACK};
   private volatile List<String> lastRequest = List.of();
   private final ProbeRunner probes =
       new ProbeRunner(

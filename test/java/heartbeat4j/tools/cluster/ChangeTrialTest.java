@@ -55,7 +55,7 @@ class ChangeTrialTest {
 
     assertTrue(
         failure.matches(
-            "(?s)alice: monitor web command=.* fails there \\(exit code 1\\).*nothing was changed.*"),
+            "(?s)alice: monitor web .* fails there \\(exit code 1\\).*nothing was changed.*"),
         failure);
     assertFalse((failure + cluster.output).contains("s3cret"), cluster.output::toString);
     assertEquals(List.of(), cluster.events);

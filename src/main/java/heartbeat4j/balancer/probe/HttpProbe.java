@@ -59,11 +59,11 @@ final class HttpProbe {
       ProbeOutcome.failure(Cause.CLOSED, "the server closed the connection without a response");
 
   private final Http httpCheck;
-  private final HostAddresses hosts;
+  private final ResolvedNames hosts;
   private final ProbeSockets sockets;
   private final URI initialUri;
 
-  private HttpProbe(Http httpCheck, HostAddresses hosts, ProbeSockets sockets) {
+  private HttpProbe(Http httpCheck, ResolvedNames hosts, ProbeSockets sockets) {
     this.hosts = hosts;
     this.httpCheck = httpCheck;
     this.sockets = sockets;
@@ -72,7 +72,7 @@ final class HttpProbe {
     this.initialUri = toEscapedUri(origin + httpCheck.request());
   }
 
-  static ProbeOutcome run(Http httpCheck, HostAddresses hosts, ProbeSockets sockets)
+  static ProbeOutcome run(Http httpCheck, ResolvedNames hosts, ProbeSockets sockets)
       throws IOException, HttpException {
     try {
       return new HttpProbe(httpCheck, hosts, sockets).run();

@@ -56,7 +56,7 @@ public final class ProbeRunner implements AutoCloseable {
           "Too many open files|Cannot allocate memory|No buffer space available"
               + "|Cannot assign requested address");
 
-  private final HostAddresses hosts;
+  private final ResolvedNames hosts;
   private final UrlProbe urls;
   private final CachedPool threads;
   private final ScheduledExecutorService timer =
@@ -81,9 +81,9 @@ public final class ProbeRunner implements AutoCloseable {
   ProbeRunner(
       ProgramRunner programs,
       int threadsMax,
-      HostAddresses.Resolver resolver,
+      ResolvedNames.Resolver resolver,
       Consumer<LinkageError> onLinkageError) {
-    this.hosts = new HostAddresses(resolver);
+    this.hosts = new ResolvedNames(resolver);
     this.urls = new UrlProbe(hosts);
     this.onLinkageError = onLinkageError;
     this.programs = programs;

@@ -41,12 +41,12 @@ final class UrlProbe {
   private static final Http1Config HTTP_CONFIG =
       Http1Config.custom().setMaxLineLength(0).setMaxHeaderCount(0).build();
 
-  private final HostAddresses hosts;
+  private final ResolvedNames hosts;
 
   /** For each URL that ha.cf has had, the origin of its last redirect target that has passed. */
   private final Map<String, String> passedTargets = new ConcurrentHashMap<>();
 
-  UrlProbe(HostAddresses hosts) {
+  UrlProbe(ResolvedNames hosts) {
     this.hosts = hosts;
   }
 

@@ -147,7 +147,8 @@ final class ChangeTrial {
     Optional<ClusterNode> owner = ownerOf(monitor);
     if (owner.isEmpty()) {
       coordinator.print(
-          "warning: %s was not tried, because its group is stopped, in maintenance or on a node that is off"
+          ("warning: %s was not tried, because its group is stopped, in maintenance or on a"
+                  + " node that is off")
               .formatted(subject));
     } else if (!changes.containsKey(owner.get())) {
       coordinator.print(
@@ -198,7 +199,8 @@ final class ChangeTrial {
           trial.warning().map(it -> "warning: " + prefix + ": " + it).orElse(prefix + " passes"));
     } else if (conclusive) {
       risks.add(
-          "%s fails there (%s), so the cluster could stop or move a working service; correct the line in ha.cf, or repair what it tests"
+          ("%s fails there (%s), so the cluster could stop or move a working service; correct"
+                  + " the line in ha.cf, or repair what it tests")
               .formatted(prefix, trial.result()));
     } else {
       coordinator.print(

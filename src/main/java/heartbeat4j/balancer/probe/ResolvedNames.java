@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
  * Resolves the host names of health checks. It keeps the last addresses of each name, so that
  * checks continue while the name servers fail or hang.
  */
-final class HostAddresses {
+final class ResolvedNames {
   /** Redirects can name any host. Beyond this, the least recently used name is dropped. */
   private static final int NAMES_MAX = 4096;
 
@@ -37,7 +37,7 @@ final class HostAddresses {
   private final Resolver resolver;
   private final Map<String, Name> names = new LinkedHashMap<>();
 
-  HostAddresses(Resolver resolver) {
+  ResolvedNames(Resolver resolver) {
     this.resolver = resolver;
   }
 
@@ -65,7 +65,7 @@ final class HostAddresses {
     } catch (InterruptedException _) {
       throw new InterruptedIOException("no answer");
     } finally {
-      sockets.extendTimeout(waitMax.negated().plusNanos(System.nanoTime() - start));
+      sockets.extendTimeout(Duration.ofNanos(System.nanoTime() - start).minus(waitMax));
     }
   }
 
