@@ -56,6 +56,13 @@ class AmbiguousLinesTest {
   }
 
   @Test
+  void wideSpaceBeforeACommentGetsOneWarning() {
+    ConfigResult result = TestConfig.haCfWith(bytes("notify /bin/true a\u3000# page\n"));
+
+    assertEquals(1, TestConfig.warnings(result).size(), result.problems()::toString);
+  }
+
+  @Test
   void pastedIndentationIsNamed() {
     String text = bytes("virtual = 192.0.2.1:80\n\u00a0\u00a0real = 192.0.2.7:80 masq\n");
 
@@ -130,6 +137,16 @@ class AmbiguousLinesTest {
           """)
   void valueThatTheShellWouldChangeIsReported(String line, String message) {
     assertWarning(4, message, parameters(OCF_FILE, "# it's a comment\nsql='a\nb'\n" + line + "\n"));
+  }
+
+  @Test
+  void lineThatACommentSwallowsAfterACarriageReturnIsReported() {
+    assertWarning(7, "carriage return", accepted(TestConfig.haCfWith("# slow\rinitdead 90\n")));
+    assertTrue(
+        parameters(OCF_FILE, "# login\ruser=mysql\r")
+            .getFirst()
+            .text()
+            .contains("carriage return"));
   }
 
   @Test

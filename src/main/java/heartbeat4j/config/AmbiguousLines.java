@@ -22,6 +22,12 @@ final class AmbiguousLines {
   /** In authkeys, "#" starts a comment only as the first or the fourth word. */
   private static final Pattern KEY_LINE = Pattern.compile("\\s*(?!#)(?:\\S++\\s*+){0,3}");
 
+  /** In a file with mixed line ends, a comment can swallow what seems to be the next line. */
+  private static final Pattern TEXT_AFTER_RETURN = Pattern.compile("\\r[ \\t]*+[^\\s#]");
+
+  /** A non-ASCII space has its own warning. */
+  private static final Pattern SPACE_AT_END = Pattern.compile("[\\s\\p{Z}]\\z");
+
   private AmbiguousLines() {}
 
   /** Checks ha.cf or haresources. */
@@ -31,6 +37,9 @@ final class AmbiguousLines {
       Place place = problems.at(file, i + 1);
       String code = ConfigText.beforeAnyOf("#", lines[i]);
       Typography.describeOddCharacter(code).ifPresent(it -> place.warn("%s", it));
+      if (TEXT_AFTER_RETURN.matcher(lines[i]).find(code.length())) {
+        place.warn("text after a carriage return is ignored; end lines with a newline");
+      }
       if (code.length() < lines[i].length() && !code.isBlank()) {
         checkCommentSign(place, lines[i], code);
       }
@@ -41,7 +50,7 @@ final class AmbiguousLines {
     if (place.isCommentSignReported()) {
       return;
     }
-    if (!Character.isWhitespace(code.charAt(code.length() - 1))) {
+    if (!SPACE_AT_END.matcher(ConfigText.decodeUtf8(code)).find()) {
       place.warn(
           "# starts a comment even inside a word, so the rest of the line is ignored; put a space"
               + " before a comment, and use a value without # (in a URL, write %%23)");

@@ -53,6 +53,20 @@ class ImportCommandTest {
     assertEquals(0, run(file), err::toString);
   }
 
+  @Test
+  void equalRemarksAreOneStep() throws IOException {
+    Path file = directory.resolve("alice.conf");
+    String instance = "vrrp_instance V {\ninterface eth0\nvirtual_router_id 1\n%s}\n";
+    String body = "colour\n".repeat(3) + "virtual_ipaddress {\n192.0.2.1\n}\n";
+    Files.writeString(file, instance.formatted(body));
+
+    run(file, "--node", "alice", "-o", directory.resolve("new"));
+
+    List<String> steps = out.toString().lines().filter(it -> it.contains("colour")).toList();
+    assertEquals(1, steps.size(), out::toString);
+    assertTrue(steps.getFirst().endsWith(" (also lines 5, 6)"), steps::toString);
+  }
+
   static List<String> cases() throws IOException {
     try (Stream<Path> folders = Files.list(CASES)) {
       return folders.map(path -> path.getFileName().toString()).sorted().toList();

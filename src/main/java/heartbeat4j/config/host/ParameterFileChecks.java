@@ -41,6 +41,7 @@ public final class ParameterFileChecks {
   private static final Pattern PREDEFINED =
       Pattern.compile("type|instance|provider|action|OCF_\\w+|[A-Z_]{2,}");
 
+  private static final Pattern LONE_CARRIAGE_RETURN = Pattern.compile("\\r[^\\r\\n]");
   private static final Pattern FLOATIP_COMMENT = Pattern.compile("=.*\\s#");
 
   private final HostFacts host;
@@ -74,7 +75,14 @@ public final class ParameterFileChecks {
   private Optional<String> read(String file) {
     FileKind kind = host.fileKind(file);
     boolean regular = kind == FileKind.PLAIN || kind == FileKind.EXECUTABLE;
-    return regular && checkedFiles.add(file) ? host.readText(file) : Optional.empty();
+    Optional<String> text =
+        regular && checkedFiles.add(file) ? host.readText(file) : Optional.empty();
+    if (text.filter(it -> LONE_CARRIAGE_RETURN.matcher(it).find()).isPresent()) {
+      problems
+          .at(ConfigText.printable(file), 0)
+          .warn("a carriage return does not end a line here; end all lines with a newline");
+    }
+    return text;
   }
 
   private void checkFloatipFile(String file, String text) {

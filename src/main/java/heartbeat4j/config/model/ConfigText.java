@@ -124,7 +124,8 @@ public final class ConfigText {
     return escaped.toString();
   }
 
-  private static String decodeUtf8(String bytes) {
+  /** Returns the text unchanged if it is not UTF-8. */
+  public static String decodeUtf8(String bytes) {
     String text = new String(bytes.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
     return text.indexOf('\ufffd') >= 0 ? bytes : text;
   }

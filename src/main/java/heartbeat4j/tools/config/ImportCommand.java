@@ -13,7 +13,6 @@ import heartbeat4j.tools.migrate.LdirectordImport;
 import heartbeat4j.tools.migrate.syntax.Remark;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -133,9 +132,9 @@ public final class ImportCommand implements Callable<Integer> {
           }
           // Only the file goes to standard output, so that it can be redirected.
           PrintWriter err = spec.commandLine().getErr();
-          ready.notes().forEach(err::println);
+          Remark.grouped(ready.notes()).forEach(err::println);
           printRemainingTasks(err, ready);
-          String text = decodeUtf8(String.join("", ready.files().values()));
+          String text = ConfigText.decodeUtf8(String.join("", ready.files().values()));
           if (!System.out.charset().newEncoder().canEncode(text)) {
             err.println("some characters cannot be printed in this locale; write the file with -o");
           }
@@ -144,13 +143,6 @@ public final class ImportCommand implements Callable<Integer> {
           return 0;
         },
         out);
-  }
-
-  /** Decodes file contents, which have one character for each byte, as UTF-8 if possible. */
-  private static String decodeUtf8(String text) {
-    byte[] bytes = text.getBytes(StandardCharsets.ISO_8859_1);
-    String decoded = new String(bytes, StandardCharsets.UTF_8);
-    return decoded.indexOf('\ufffd') < 0 ? decoded : text;
   }
 
   private static int writeOrReportErrors(
@@ -269,7 +261,7 @@ public final class ImportCommand implements Callable<Integer> {
   private static void printNotes(PrintWriter out, List<Remark> remarks) {
     if (!remarks.isEmpty()) {
       out.println("Remarks (no action needed):");
-      remarks.forEach(remark -> out.println("  " + remark));
+      Remark.grouped(remarks).forEach(remark -> out.println("  " + remark));
       out.println();
     }
   }

@@ -51,7 +51,7 @@ public sealed interface ImportResult {
     /** Every setting whose behaviour is not preserved, followed by the tasks. */
     public List<String> remainingSteps() {
       List<String> steps = new ArrayList<>();
-      for (Remark remark : remarks) {
+      for (Remark remark : Remark.grouped(remarks)) {
         switch (remark.kind()) {
           case DIFFERENT -> steps.add("review what changes at " + remark);
           case LEFT_OUT -> steps.add("review what is left out at " + remark);
