@@ -122,7 +122,9 @@ class FenceAgentIT {
     String findings = host.command("ha", "check").text();
 
     assertTrue(findings.contains("no option \"lanpuls\""), findings);
-    assertEquals(2, findings.split("has no option", -1).length - 1, findings);
+    List<String> unknown = findings.lines().filter(it -> it.contains("has no option")).toList();
+    assertEquals(1, unknown.size(), findings);
+    assertTrue(unknown.getFirst().contains(" (also line "), findings);
     assertTrue(findings.contains("valid choice for --privlvl"), findings);
     assertFalse(findings.contains(PASSWORD), findings);
     host.write("ha.d/ha.cf", "rw-r--r--", config);
