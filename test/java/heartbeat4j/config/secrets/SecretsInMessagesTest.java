@@ -123,8 +123,16 @@ class SecretsInMessagesTest {
   @Test
   void noMessageAboutAKeepalivedFileHasThePassword() {
     String instance =
-        "vrrp_instance web {\ninterface eth0\nvirtual_router_id 1\n"
-            + "virtual_ipaddress {\n192.0.2.1/24\n}\n%s\n}\n";
+        """
+        vrrp_instance web {
+          interface eth0
+          virtual_router_id 1
+          virtual_ipaddress {
+            192.0.2.1/24
+          }
+        %s
+        }
+        """;
     assertNoLeak(
         """
         auth_pass PASSWORD_HERE

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.nio.charset.Charset;
-import java.text.Normalizer;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -71,7 +70,8 @@ public final class Typography {
   }
 
   private static boolean isFullWidth(String character) {
-    return PLAIN.matcher(Normalizer.normalize(character, Normalizer.Form.NFKC)).matches();
+    return Character.UnicodeBlock.of(character.charAt(0))
+        == Character.UnicodeBlock.HALFWIDTH_AND_FULLWIDTH_FORMS;
   }
 
   private static Optional<Integer> find(Pattern characters, String line) {
