@@ -3,15 +3,48 @@ package heartbeat4j.config.explain;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.config.FakeHostFacts;
 import heartbeat4j.config.TestConfig;
+import heartbeat4j.config.host.AgentChecks;
+import heartbeat4j.config.model.AgentInterface;
+import heartbeat4j.config.model.AgentTimeouts;
+import heartbeat4j.config.model.Configuration;
+import heartbeat4j.config.model.HostFacts.FileKind;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests how ha check explains valid health directives. */
 class HealthExplanationTest {
   private static List<String> explain(String line) {
-    return HealthExplanation.of(TestConfig.assertAccepted(TestConfig.haCfWith(line + "\n")));
+    return HealthExplanation.of(
+        TestConfig.assertAccepted(TestConfig.haCfWith(line + "\n")), AgentTimeouts.NONE);
+  }
+
+  @Test
+  void theTimeoutsThatAnAgentAdvertisesAreShown() {
+    FakeHostFacts host = new FakeHostFacts();
+    String agent = "/usr/lib/ocf/resource.d/heartbeat/mysql";
+    Map<String, Duration> advertised =
+        Map.of("stop", Duration.ofMinutes(10), "monitor", Duration.ofSeconds(15));
+    host.files.put(agent, FileKind.EXECUTABLE);
+    host.metadata.put(
+        agent, new AgentInterface(List.of(), List.of(), Map.of(), Map.of(), false, advertised));
+    Configuration configuration =
+        TestConfig.assertAccepted(
+            TestConfig.validate(
+                TestConfig.HA_CF + "monitor OCF::mysql::db\n", host, "primary OCF::mysql::db\n"));
+
+    String text =
+        Explanation.of(configuration, new AgentChecks(host).queryTimeouts(configuration.groups()))
+            .toString();
+
+    assertTrue(text.contains("timeouts of OCF::mysql::db: start 5m, stop 10m"), text);
+    assertTrue(text.contains("OCF::mysql::db needs: start 20s, stop 10m, monitor 15s"), text);
+    assertTrue(text.contains("40s if the check hangs"), text);
   }
 
   @ParameterizedTest

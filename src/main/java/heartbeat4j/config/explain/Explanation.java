@@ -1,5 +1,6 @@
 package heartbeat4j.config.explain;
 
+import heartbeat4j.config.model.AgentTimeouts;
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.Configuration;
 import heartbeat4j.config.model.Directive;
@@ -26,19 +27,26 @@ import java.util.Optional;
 /** Describes a configuration for {@code ha check --verbose}; derived defaults are marked. */
 public final class Explanation {
   private final Configuration configuration;
+  private final AgentTimeouts agents;
 
-  private Explanation(Configuration configuration) {
+  private Explanation(Configuration configuration, AgentTimeouts agents) {
     this.configuration = configuration;
+    this.agents = agents;
   }
 
   /** The full description, one statement per line. */
+  public static List<String> of(Configuration configuration, AgentTimeouts agents) {
+    return new Explanation(configuration, agents).lines();
+  }
+
+  /** The description without what OCF agents advertise. */
   public static List<String> of(Configuration configuration) {
-    return new Explanation(configuration).lines();
+    return of(configuration, AgentTimeouts.NONE);
   }
 
   /** The description for a user who may not read authkeys. */
-  public static List<String> withoutKeys(Configuration configuration) {
-    Explanation explanation = new Explanation(configuration);
+  public static List<String> withoutKeys(Configuration configuration, AgentTimeouts agents) {
+    Explanation explanation = new Explanation(configuration, agents);
     String keys = explanation.describeKeys();
     return explanation.lines().stream().filter(line -> !line.equals(keys)).toList();
   }
@@ -78,7 +86,8 @@ public final class Explanation {
         .forEach(client -> lines.add(describeRespawnedProgram(client)));
     lines.addAll(describeGroups());
     lines.addAll(describeTimeouts());
-    lines.addAll(HealthExplanation.of(configuration));
+    lines.addAll(describeAdvertisedTimeouts());
+    lines.addAll(HealthExplanation.of(configuration, agents));
     configuration.daemon().metrics().ifPresent(address -> lines.addAll(describeMetrics(address)));
     return lines.stream().map(MessageMasker::maskByContext).toList();
   }
@@ -318,7 +327,7 @@ public final class Explanation {
   }
 
   private List<String> describeTimeouts() {
-    ScriptLimits limits = configuration.limits();
+    ScriptLimits limits = agents.raise(configuration);
     return resourcesWithTimeouts(limits).stream()
         .map(
             resource ->
@@ -328,6 +337,26 @@ public final class Explanation {
                         ValueParser.formatDuration(limits.timeoutFor(resource, Verb.START)),
                         ValueParser.formatDuration(limits.timeoutFor(resource, Verb.STOP))))
         .toList();
+  }
+
+  private List<String> describeAdvertisedTimeouts() {
+    return configuration.groups().stream()
+        .flatMap(group -> group.resources().stream())
+        .distinct()
+        .filter(resource -> agents.advertised(resource, Verb.STOP).isPresent())
+        .map(
+            resource ->
+                "the agent of %s needs: start %s, stop %s, monitor %s"
+                    .formatted(
+                        ConfigText.printable(resource.text()),
+                        formatAdvertised(resource, Verb.START),
+                        formatAdvertised(resource, Verb.STOP),
+                        formatAdvertised(resource, Verb.STATUS)))
+        .toList();
+  }
+
+  private String formatAdvertised(Resource resource, Verb verb) {
+    return ValueParser.formatDuration(agents.advertised(resource, verb).orElseThrow());
   }
 
   private static List<Resource> resourcesWithTimeouts(ScriptLimits limits) {

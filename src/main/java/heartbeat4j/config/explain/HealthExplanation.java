@@ -1,5 +1,6 @@
 package heartbeat4j.config.explain;
 
+import heartbeat4j.config.model.AgentTimeouts;
 import heartbeat4j.config.model.ApplicationCheck;
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.Configuration;
@@ -26,10 +27,16 @@ import java.util.Optional;
 public final class HealthExplanation {
   private HealthExplanation() {}
 
-  static List<String> of(Configuration configuration) {
+  static List<String> of(Configuration configuration, AgentTimeouts agents) {
     HealthConfig health = configuration.health();
     List<String> lines = new ArrayList<>();
-    health.monitors().forEach(monitor -> lines.add(describeMonitor(monitor, health)));
+    health
+        .monitors()
+        .forEach(
+            monitor ->
+                lines.add(
+                    describeMonitor(
+                        monitor, health, longestTimeout(monitor, configuration, agents))));
     if (health.monitors().isEmpty() && !configuration.groups().isEmpty()) {
       lines.add(
           "no monitor: a service that crashes stays down; add \"monitor %s\""
@@ -87,7 +94,21 @@ public final class HealthExplanation {
     return Optional.of(check == null ? monitor.method().word() + "=..." : check.abbreviated());
   }
 
-  private static String describeMonitor(Monitor monitor, HealthConfig health) {
+  private static Duration longestTimeout(
+      Monitor monitor, Configuration configuration, AgentTimeouts agents) {
+    HealthConfig health = configuration.health();
+    return configuration.groups().stream()
+        .filter(group -> group.name().equals(monitor.group()))
+        .flatMap(group -> group.resources().stream())
+        .filter(
+            resource ->
+                Monitor.ruleFor(monitor.group(), resource, health.monitors())
+                    .equals(Optional.of(monitor)))
+        .map(resource -> agents.monitorLimit(health, monitor, resource))
+        .reduce(monitor.timeout(), Durations::longer);
+  }
+
+  private static String describeMonitor(Monitor monitor, HealthConfig health, Duration timeout) {
     String group = "group " + printable(monitor.group().text());
     String subject =
         monitor
@@ -95,7 +116,7 @@ public final class HealthExplanation {
             .map(resource -> printable(resource.text()) + " is")
             .orElse("all of " + group + " is");
     Duration hangDetectionTime =
-        Durations.multiply(monitor.interval().plus(monitor.timeout()), monitor.fall());
+        Durations.multiply(monitor.interval().plus(timeout), monitor.fall());
     String moves = monitor.resource().isPresent() ? group + " moves" : "the group moves";
     return "%s checked every %s%s; after %s %s%s"
         .formatted(

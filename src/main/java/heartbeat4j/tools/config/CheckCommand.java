@@ -8,7 +8,9 @@ import heartbeat4j.config.diagnostics.ProblemDigest;
 import heartbeat4j.config.diagnostics.Severity;
 import heartbeat4j.config.explain.ConfigSummary;
 import heartbeat4j.config.explain.Explanation;
+import heartbeat4j.config.model.AgentTimeouts;
 import heartbeat4j.config.model.Heartbeat3Notes;
+import heartbeat4j.daemon.config.ConfigReader;
 import heartbeat4j.daemon.config.DirectorFiles;
 import heartbeat4j.daemon.config.DirectorFiles.Verdict;
 import heartbeat4j.daemon.config.ReadableConfig;
@@ -190,11 +192,14 @@ public final class CheckCommand implements Callable<Integer> {
     if (result instanceof ConfigResult.Accepted accepted) {
       printParagraph(out, ConfigSummary.of(accepted.configuration()));
       if (verbose) {
+        AgentTimeouts agents =
+            ConfigReader.agentChecks(folder.orElseGet(CheckCommand::defaultDirectory))
+                .queryTimeouts(accepted.configuration().groups());
         printParagraph(
             out,
             keysKnown
-                ? Explanation.of(accepted.configuration())
-                : Explanation.withoutKeys(accepted.configuration()));
+                ? Explanation.of(accepted.configuration(), agents)
+                : Explanation.withoutKeys(accepted.configuration(), agents));
       }
     }
     if (verbose) {
