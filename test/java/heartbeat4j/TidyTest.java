@@ -61,7 +61,7 @@ class TidyTest {
           + " ClusterFiles KeepalivedImport ServerPoolReader"
           // Fixed markers in a file, a stream or a field, which writer and reader share.
           + " CreationCheck Heartbeat3Notes KeyRotation PeerVersion ProcessTransport ScriptText"
-          + " SecretValues StrayChecks"
+          + " ResourceAdapters SecretValues StrayChecks"
           // Released wording: that of earlier versions, and the log lines of Heartbeat.
           + " OlderDaemonStatus OlderNodeReplies DemoHostMonitor";
 

@@ -44,7 +44,7 @@ class HealthExplanationTest {
 
     assertTrue(text.contains("timeouts of OCF::mysql::db: start 5m, stop 10m"), text);
     assertTrue(text.contains("OCF::mysql::db needs: start 20s, stop 10m, monitor 15s"), text);
-    assertTrue(text.contains("40s if the check hangs"), text);
+    assertTrue(text.contains("40 s if the check hangs"), text);
   }
 
   @ParameterizedTest
