@@ -68,7 +68,12 @@ class ServicesIT {
     report(disturbance + " on " + pair.owner().name());
     Baseline baseline = new Baseline(pair);
 
-    disturbance.inflict(pair);
+    try {
+      disturbance.inflict(pair);
+    } catch (AssertionError e) {
+      recordFailure("%s did not happen as planned: %s".formatted(disturbance, e.getMessage()));
+      return;
+    }
     switch (disturbance.effect()) {
       case NONE, RESTART_BY_PACKAGE -> Thread.sleep(AFTERMATH);
       case RESTART, RESTART_OR_FAILOVER, HANDOVER, FAILOVER -> {}
@@ -80,13 +85,18 @@ class ServicesIT {
         baseline.assertEffect(disturbance.effect(), service);
         report("passed: %s, %s".formatted(service, disturbance));
       } catch (AssertionError e) {
-        failures.add("%s, %s: %s".formatted(service, disturbance, e.getMessage()));
-        report("FAILED: " + failures.getLast());
+        recordFailure("%s, %s: %s".formatted(service, disturbance, e.getMessage()));
       }
     }
     if (!baseline.resets().isEmpty()) {
       report("reset during %s: %s".formatted(disturbance, baseline.resets()));
     }
+  }
+
+  /** The remaining disturbances still run. */
+  private void recordFailure(String text) {
+    failures.add(text);
+    report("FAILED: " + text);
   }
 
   private static void report(String line) {
