@@ -162,6 +162,11 @@ final class UnitDisturbances {
     assertEquals(ResourceStatus.FAILED, monitor("--init /etc/init.d/vendor"));
     succeed("$0 --init /etc/init.d/vendor stop");
     assertEquals(ResourceStatus.STOPPED, monitor("--init /etc/init.d/vendor"));
+
+    assertEquals(ResourceStatus.STOPPED, statusOf("$0 --init /etc/init.d/vendor status"));
+    succeed("touch /run/vendor.pid");
+    assertEquals(ResourceStatus.RUNNING, statusOf("$0 --init /etc/init.d/vendor status"));
+    succeed("rm /run/vendor.pid");
   }
 
   private void onlyAnActiveUnitStandsInForAMissingScript() {

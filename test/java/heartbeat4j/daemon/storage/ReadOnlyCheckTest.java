@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import heartbeat4j.linux.storage.Mount;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -32,6 +33,7 @@ class ReadOnlyCheckTest {
             new Mount("8:33", "/srv/archive", "ext4", "/dev/sdc1", "ro,ro"));
     MountSettings settings = new MountSettings("/dev/sdb1", "/srv", "", configured);
 
-    assertEquals(fails, ReadOnlyCheck.findFailure(settings, table).isPresent());
+    assertEquals(fails, ReadOnlyCheck.findFailure(settings, table, _ -> false).isPresent());
+    assertEquals(Optional.empty(), ReadOnlyCheck.findFailure(settings, table, _ -> true));
   }
 }

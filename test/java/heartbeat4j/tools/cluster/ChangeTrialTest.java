@@ -74,6 +74,18 @@ class ChangeTrialTest {
   }
 
   @Test
+  void checkOfAServiceThatTheSameChangeAddsMayFailBeforehand() {
+    Path script = root.resolve("alice/etc/probe");
+    alice.write("probe", "rwxr-xr-x", "#!/bin/sh\nexit 3\n");
+    alice.append("ha.cf", "track_script cache " + USER + " " + script);
+    alice.replace("haresources", " web", " web worker");
+
+    apply(alice);
+
+    assertPrinted("check cache fails there (exit code 3), and must pass");
+  }
+
+  @Test
   void newMonitorOfAServiceThatDoesNotRunIsRefused() {
     alice.append("ha.cf", "monitor web");
 

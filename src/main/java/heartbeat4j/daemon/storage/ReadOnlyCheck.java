@@ -4,12 +4,15 @@ import heartbeat4j.linux.storage.Mount;
 import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.model.resource.ResourceKey;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 
 /**
  * Finds a file system that is read-only although its resource is not configured so, as after an
@@ -37,7 +40,7 @@ final class ReadOnlyCheck {
       return Optional.empty();
     }
     MountSettings earlier = known.get(resource.key());
-    if (earlier != null && findFailure(earlier, table).isEmpty()) {
+    if (earlier != null && findFailure(earlier, table, _ -> false).isEmpty()) {
       return Optional.empty();
     }
     // The settings may have changed, so a failure is never based on earlier ones.
@@ -46,17 +49,29 @@ final class ReadOnlyCheck {
             .call(resource.key().what(), LOOKUP_LIMIT, () -> reader.readAnyType(resource))
             .flatMap(it -> it);
     settings.ifPresent(it -> known.put(resource.key(), it));
-    return settings.flatMap(it -> findFailure(it, table));
+    return settings.flatMap(it -> findFailure(it, table, ReadOnlyCheck::isWriteProtected));
   }
 
-  static Optional<String> findFailure(MountSettings settings, List<Mount> table) {
+  static Optional<String> findFailure(
+      MountSettings settings, List<Mount> table, Predicate<Mount> writeProtected) {
     return table.reversed().stream()
         .filter(it -> it.directory().equals(settings.directory()))
         .findFirst()
         .filter(it -> !settings.isReadOnly() && !READ_ONLY_TYPES.contains(it.type()))
         // A bind mount inherits "ro" from its source, where that may be intended.
         .filter(it -> it.hasOption("emergency_ro") || (it.hasOption("ro") && !settings.isBind()))
+        .filter(writeProtected.negate())
         .map(it -> "%s has turned read-only; see the kernel log".formatted(it.directory()));
+  }
+
+  /** mount falls back to read-only on such a device, and a restart would change nothing. */
+  private static boolean isWriteProtected(Mount mount) {
+    try {
+      return Files.readString(Path.of("/sys/dev/block", mount.deviceNumber(), "ro"))
+          .startsWith("1");
+    } catch (IOException _) {
+      return false;
+    }
   }
 
   void forget(Resource resource) {

@@ -197,8 +197,9 @@ public final class Checks {
   }
 
   /**
-   * Whether a check has no result yet, or has begun to fail. One node notices a cluster-wide fault
-   * slightly before the others, so no group is moved to a node that is still undecided.
+   * Whether a check has no result yet, has begun to fail, or is required and cannot run. One node
+   * notices a cluster-wide fault slightly before the others, so no group is moved to a node that is
+   * still undecided.
    */
   public boolean isAnyUndecided(Moment now) {
     for (CheckState state : states.values()) {
@@ -206,7 +207,8 @@ public final class Checks {
           state.passing.isEmpty()
               && (state.check.required()
                   || !now.hasReached(state.since.plus(FIRST_RESULT_TIMEOUT)));
-      if (due || (state.passing.equals(Optional.of(true)) && state.streak > 0)) {
+      boolean inDoubt = state.streak > 0 || (state.notRun && state.check.required());
+      if (due || (state.passing.equals(Optional.of(true)) && inDoubt)) {
         return true;
       }
     }

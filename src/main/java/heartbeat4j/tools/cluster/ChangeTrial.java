@@ -185,9 +185,16 @@ final class ChangeTrial {
 
   /** On other nodes, a failure stops nothing and may be intended, as on a database's standby. */
   private void tryIfGroupRuns(ClusterNode node, NodeChecks.Tracked check) {
-    if (runsAny(node, group -> check.groups().isEmpty() || check.groups().contains(group))) {
+    Predicate<String> dependent =
+        group -> check.groups().isEmpty() || check.groups().contains(group);
+    if (runsAny(node, dependent)) {
+      // The check may test a service that only this change starts.
+      boolean groupGrows =
+          changes.get(node).added().stream()
+              .flatMap(List::stream)
+              .anyMatch(it -> it.loadedGroup().filter(dependent).isPresent());
       String subject = "check " + ConfigText.printable(check.name());
-      report(node, subject, node.checks.tryTracked(node.wanted, check.name()), true);
+      report(node, subject, node.checks.tryTracked(node.wanted, check.name()), !groupGrows);
     }
   }
 
