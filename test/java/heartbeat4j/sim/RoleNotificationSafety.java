@@ -55,7 +55,12 @@ final class RoleNotificationSafety {
 
   /** A daemon that starts as a witness has no role to end, unless it finds a group running. */
   void onDaemonStarted(Machine machine) {
-    if (machine.loadedFile().filter(it -> it.witnesses().contains(machine.name())).isPresent()) {
+    boolean witness =
+        machine
+            .loadedFile()
+            .map(it -> it.witnesses().contains(machine.name()))
+            .orElseGet(() -> world.clusterSetup().isWitness(machine.index()));
+    if (witness) {
       machine.groups().stream()
           .filter(group -> !machine.scripts().runsAny(group.name()))
           .forEach(group -> lastRoles.remove(Acquisitions.key(machine, group.name())));
