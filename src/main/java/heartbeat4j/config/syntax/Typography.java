@@ -70,8 +70,8 @@ public final class Typography {
   }
 
   private static boolean isFullWidth(String character) {
-    return Character.UnicodeBlock.of(character.charAt(0))
-        == Character.UnicodeBlock.HALFWIDTH_AND_FULLWIDTH_FORMS;
+    return Character.UnicodeBlock.HALFWIDTH_AND_FULLWIDTH_FORMS.equals(
+        Character.UnicodeBlock.of(character.charAt(0)));
   }
 
   private static Optional<Integer> find(Pattern characters, String line) {

@@ -40,7 +40,7 @@ class OpenEnumTest {
         VipStatus.values());
     assertTexts(
         "starting,runs,ended,given up,armed,not armed,not fed,not used,ready,"
-            + "not operational,unsafe,listening,not listening,retrying,"
+            + "not operational,unsafe,listening,not listening,retrying,inconclusive,"
             + "at risk,unusable,not writable,not loaded,unfinished,in use",
         HelperStatus.values());
   }
