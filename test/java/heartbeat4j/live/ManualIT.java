@@ -39,6 +39,8 @@ class ManualIT {
       """
             mv /var/log/nginx.service %s
             mkdir -p /var/log/nginx
+            # The page of another web server on this machine would hide that of nginx.
+            rm -f /var/www/html/index.html /var/www/html/index.htm
             systemctl daemon-reload
             systemctl enable --now nginx
             """
