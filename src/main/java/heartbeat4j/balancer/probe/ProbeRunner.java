@@ -23,9 +23,11 @@ import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.nio.file.NoSuchFileException;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.ScheduledExecutorService;
@@ -57,7 +59,10 @@ public final class ProbeRunner implements AutoCloseable {
               + "|Cannot assign requested address");
 
   private final ResolvedNames hosts;
-  private final UrlProbe urls;
+
+  /** Kept for {@link UrlProbe}, whose library is loaded only by a check that needs it. */
+  private final Map<String, String> passedTargets = new ConcurrentHashMap<>();
+
   private final CachedPool threads;
   private final ScheduledExecutorService timer =
       Threads.scheduler(Threads.factory("check-timeouts"));
@@ -84,7 +89,6 @@ public final class ProbeRunner implements AutoCloseable {
       ResolvedNames.Resolver resolver,
       Consumer<LinkageError> onLinkageError) {
     this.hosts = new ResolvedNames(resolver);
-    this.urls = new UrlProbe(hosts);
     this.onLinkageError = onLinkageError;
     this.programs = programs;
     this.threads = Threads.cachedPool("check", threadsMax, IDLE_TIMEOUT);
@@ -314,7 +318,7 @@ public final class ProbeRunner implements AutoCloseable {
           };
       case ServerCheck.Program program -> _ -> runProgram(program);
       case ServerCheck.Http httpCheck -> sockets -> HttpProbe.run(httpCheck, hosts, sockets);
-      case ServerCheck.Url url -> sockets -> urls.run(url, sockets);
+      case ServerCheck.Url url -> sockets -> new UrlProbe(hosts, passedTargets).run(url, sockets);
       case ServerCheck.Exchange exchange -> sockets -> ProtocolProbe.run(exchange, sockets);
       case ServerCheck.Agent agent ->
           sockets -> {

@@ -12,7 +12,6 @@ import java.net.URI;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import org.apache.hc.core5.http.ClassicHttpResponse;
 import org.apache.hc.core5.http.ContentLengthStrategy;
 import org.apache.hc.core5.http.Header;
@@ -44,10 +43,11 @@ final class UrlProbe {
   private final ResolvedNames hosts;
 
   /** For each URL that ha.cf has had, the origin of its last redirect target that has passed. */
-  private final Map<String, String> passedTargets = new ConcurrentHashMap<>();
+  private final Map<String, String> passedTargets;
 
-  UrlProbe(ResolvedNames hosts) {
+  UrlProbe(ResolvedNames hosts, Map<String, String> passedTargets) {
     this.hosts = hosts;
+    this.passedTargets = passedTargets;
   }
 
   ProbeOutcome run(ServerCheck.Url check, ProbeSockets sockets) throws IOException, HttpException {
