@@ -54,6 +54,9 @@ final class ClassPreloader {
               + "|message/|impl/(Basic|English|io/(Abstract|Session"
               + "|Default(Http|Classic)))))");
 
+  /** Runs only in the health check process, and would load a part of the HTTP library. */
+  private static final String URL_PROBE = "heartbeat4j/balancer/probe/UrlProbe";
+
   private static final String SUFFIX = ".class";
 
   private final CountDownLatch loaded = new CountDownLatch(1);
@@ -106,6 +109,7 @@ final class ClassPreloader {
     return isClass(entry)
         && startsWithAny(entry, WANTED)
         && !startsWithAny(entry, UNWANTED)
+        && !entry.startsWith(URL_PROBE)
         && !MONITORING.matcher(entry).lookingAt();
   }
 
