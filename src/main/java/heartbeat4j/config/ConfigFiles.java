@@ -25,6 +25,7 @@ import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.message.OwnershipReport;
 import heartbeat4j.protocol.model.policy.ResourceTimeout;
 import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.GroupLabels;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
@@ -68,11 +69,13 @@ public record ConfigFiles(
             .map(text -> HaResourcesParser.parse(HARESOURCES, text, draft))
             .orElse(List.of());
     checkGroupCount(draft, groups.size(), problems.at(HARESOURCES, 0));
+    GroupLabels labels = GroupLabels.NONE;
     HealthConfig health = HealthConfig.NONE;
     List<ResourceTimeout> timeouts = List.of();
     // Names in ha.cf cannot be resolved against an invalid haresources.
     if (!problems.hasErrors(HARESOURCES)) {
-      HealthTargets targets = new HealthTargets(draft, groups);
+      labels = draft.groupNames.resolve(groups);
+      HealthTargets targets = new HealthTargets(draft, groups, labels);
       health = targets.buildHealthConfig();
       timeouts = draft.timeouts.resolve(targets);
       MetricsDirectiveParser.validate(draft, groups);
@@ -84,7 +87,7 @@ public record ConfigFiles(
       return new ConfigResult.Rejected(problems.toSortedList());
     }
     Configuration configuration =
-        ConfigurationFactory.of(draft, keys.get(), groups, health, timeouts);
+        ConfigurationFactory.of(draft, keys.get(), groups, labels, health, timeouts);
     SerialChecks.run(draft, configuration);
     return new ConfigResult.Accepted(
         configuration,

@@ -30,6 +30,7 @@ import heartbeat4j.protocol.model.policy.StopFailure;
 import heartbeat4j.protocol.model.policy.Tiebreaker;
 import heartbeat4j.protocol.model.policy.Timing;
 import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.GroupLabels;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -66,13 +67,18 @@ final class ConfigurationFactory {
       ConfigDraft draft,
       AuthKeys keys,
       List<Group> groups,
+      GroupLabels labels,
       HealthConfig health,
       List<ResourceTimeout> timeouts) {
-    return new ConfigurationFactory(draft).build(keys, groups, health, timeouts);
+    return new ConfigurationFactory(draft).build(keys, groups, labels, health, timeouts);
   }
 
   private Configuration build(
-      AuthKeys keys, List<Group> groups, HealthConfig health, List<ResourceTimeout> timeouts) {
+      AuthKeys keys,
+      List<Group> groups,
+      GroupLabels labels,
+      HealthConfig health,
+      List<ResourceTimeout> timeouts) {
     return new Configuration(
         draft.self,
         List.copyOf(draft.nodes),
@@ -91,6 +97,7 @@ final class ConfigurationFactory {
         draft.env,
         keys,
         groups,
+        labels,
         groupMovePolicy(groups),
         draft.exclusionGuarantee(),
         buildScriptLimits(timeouts),

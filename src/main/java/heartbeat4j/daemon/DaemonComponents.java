@@ -394,7 +394,8 @@ final class DaemonComponents implements LinkListener {
             ignoredMessageCounts(engine),
             Optional.of(loadedKeys()));
     groupAges.update(now, recordPlacements(engine, now));
-    return StatusDocuments.of(status, now, daemonState, groupAges::ageMillis);
+    return StatusDocuments.of(status, now, daemonState, groupAges::ageMillis)
+        .withLabels(context.configuration().labels());
   }
 
   private StatusDocument.Keys loadedKeys() {

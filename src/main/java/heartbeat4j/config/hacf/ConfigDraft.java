@@ -77,6 +77,7 @@ public final class ConfigDraft {
   public Optional<ListenAddress> metrics = Optional.empty();
   final HealthDraft health = new HealthDraft();
   public final ResourceTimeoutParser timeouts = new ResourceTimeoutParser();
+  public final GroupNameParser groupNames = new GroupNameParser(this);
 
   /** In file order. */
   public final Set<NodeName> tiebreakers = new LinkedHashSet<>();

@@ -13,6 +13,7 @@ import heartbeat4j.protocol.model.CheckName;
 import heartbeat4j.protocol.model.policy.Check;
 import heartbeat4j.protocol.model.policy.Monitor;
 import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.GroupLabels;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.resource.Resource;
 import java.time.Duration;
@@ -38,6 +39,7 @@ public final class HealthTargets {
   private final ConfigDraft configDraft;
   private final HealthDraft healthDraft;
   private final List<Group> groups;
+  private final GroupLabels labels;
 
   private final Map<String, Target> byName = new HashMap<>();
 
@@ -47,10 +49,11 @@ public final class HealthTargets {
   /** Candidates for suggestions; filled at the first unknown name. */
   private final Map<String, String> byAddress = new LinkedHashMap<>();
 
-  public HealthTargets(ConfigDraft configDraft, List<Group> groups) {
+  public HealthTargets(ConfigDraft configDraft, List<Group> groups, GroupLabels labels) {
     this.configDraft = configDraft;
     this.healthDraft = configDraft.health;
     this.groups = groups;
+    this.labels = labels;
     for (Group group : groups) {
       Target groupTarget = new Target(group, Optional.empty());
       byName.put(group.name().text(), groupTarget);
@@ -197,7 +200,11 @@ public final class HealthTargets {
     return List.copyOf(names);
   }
 
-  /** Resolves a group name (its first resource), a resource, or a resource's script name. */
+  /**
+   * Resolves a group name (its first resource), a resource, a resource's script name, or a label.
+   * The label is last, so that {@code group_name nginx nginx} does not change what {@code monitor
+   * nginx} checks.
+   */
   Optional<Target> resolveOrReport(Place place, String reference) {
     if (byName.containsKey(reference)) {
       return Optional.of(byName.get(reference));
@@ -205,6 +212,10 @@ public final class HealthTargets {
     List<Target> found = byResource.getOrDefault(reference, List.of());
     if (found.size() == 1) {
       return Optional.of(found.getFirst());
+    }
+    Target labelled = byName.get(labels.resolve(reference));
+    if (labelled != null) {
+      return Optional.of(labelled);
     }
     reportUnresolved(place, reference, found);
     return Optional.empty();
@@ -250,6 +261,7 @@ public final class HealthTargets {
   private Map<String, String> namesByAddress() {
     if (byAddress.isEmpty()) {
       groups.forEach(group -> indexByAddress(group.name().text()));
+      labels.byGroup().values().forEach(this::indexByAddress);
       for (Group group : groups) {
         for (Resource resource : group.resources()) {
           indexByAddress(resource.text());

@@ -47,6 +47,7 @@ final class LineDirectives {
           health.parseDirective(place, directive, rest);
       case NOTIFY, NOTIFY_MASTER, NOTIFY_BACKUP, NOTIFY_FAULT, NOTIFY_STOP ->
           health.parseDirective(place, directive, rest);
+      case GROUP_NAME -> draft.groupNames.parseLine(place, ConfigText.splitWords(rest));
       case RESOURCE_TIMEOUT -> draft.timeouts.parseLine(place, rest);
       case PREEMPT_DELAY ->
           new FailbackDirectiveParser(draft).parsePreemptDelay(place, ConfigText.splitWords(rest));

@@ -15,6 +15,7 @@ import heartbeat4j.protocol.model.policy.ScriptLimits;
 import heartbeat4j.protocol.model.policy.Tiebreaker;
 import heartbeat4j.protocol.model.policy.Timing;
 import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.GroupLabels;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -34,6 +35,7 @@ import java.util.TreeSet;
  * @param clients respawn and failfast lines in their order
  * @param apiauth by client, Heartbeat's built-in permissions included
  * @param env what env lines set, without the prefix {@code HA_}; values may be secret
+ * @param labels not part of the {@link #policy}, so that a changed label changes nothing else
  * @param groupMoves whether the groups of a node stay together
  * @param guarantee when a resource may be active on two nodes
  * @param quorum applies only with more than two nodes
@@ -62,6 +64,7 @@ public record Configuration(
     Map<String, String> env,
     AuthKeys keys,
     List<Group> groups,
+    GroupLabels labels,
     GroupMoves groupMoves,
     Guarantee guarantee,
     ScriptLimits limits,

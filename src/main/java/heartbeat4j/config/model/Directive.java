@@ -72,6 +72,7 @@ public enum Directive {
   ADDRESS_CONFLICT(TEXT, OWN, "refuse, take", "response to an IP conflict"),
   ANNOUNCE_REFRESH(TIME, OWN, "TIME, off", "gratuitous ARP interval"),
   DUAL_STACK(TEXT, OWN, "all, any", "IP families that a group requires"),
+  GROUP_NAME(LINE, OWN, "LABEL RESOURCE", "label of a resource group"),
   GROUPS_MOVE(TEXT, OWN, "together, alone", "failover per node or group"),
   FLAP_DAMPING(LINE, OWN, "off, MOVES TIME", "defers moves of flapping groups"),
   TIEBREAKER(LINE, OWN, "ping ADDRESS ...", "arbitrates between two nodes"),

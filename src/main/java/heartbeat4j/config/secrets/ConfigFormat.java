@@ -164,7 +164,7 @@ public enum ConfigFormat {
         scanMonitor(line.afterWords(named ? 2 : 1), scanner);
         scanGroup(line, scanner);
       }
-      case RESOURCE_TIMEOUT -> scanGroup(line, scanner);
+      case GROUP_NAME, RESOURCE_TIMEOUT -> scanGroup(line, scanner);
       case TRACK_SCRIPT, RESPAWN, FAILFAST -> scanner.scanCommand(line.afterWords(2));
       case FENCE_COMMAND, NOTIFY, NOTIFY_MASTER, NOTIFY_BACKUP, NOTIFY_FAULT, NOTIFY_STOP ->
           scanner.scanCommand(line.afterWords(1));

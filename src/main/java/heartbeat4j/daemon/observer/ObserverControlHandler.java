@@ -79,7 +79,9 @@ final class ObserverControlHandler implements ControlHandler {
             ProcessHandle.current().pid(),
             new TreeMap<>(configuration.parameters()),
             counters.nonZeroCounts());
-    StatusDocument status = StatusDocuments.of(host, engine.observation(now), now, daemon);
+    StatusDocument status =
+        StatusDocuments.of(host, engine.observation(now), now, daemon)
+            .withLabels(configuration.labels());
     statusWriter.execute(() -> reply.accept(ControlAnswer.Ok.of(StatusJson.write(status))));
   }
 }

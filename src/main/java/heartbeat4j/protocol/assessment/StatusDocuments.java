@@ -174,6 +174,7 @@ public final class StatusDocuments {
       Status.GroupView group, OptionalLong ageMillis, DaemonState daemon) {
     return new GroupView(
         group.name().text(),
+        Optional.empty(),
         group.preferred().text(),
         group.claimed(),
         OpenEnum.of(GroupStatus.of(group.state())),
@@ -189,6 +190,7 @@ public final class StatusDocuments {
   private static GroupView toView(Observation.GroupView group) {
     return new GroupView(
         group.name().text(),
+        Optional.empty(),
         group.preferred().text(),
         /* claimed= */ false,
         OpenEnum.of(GroupStatus.OBSERVED),

@@ -7,6 +7,7 @@ import heartbeat4j.protocol.model.policy.Failback;
 import heartbeat4j.protocol.model.policy.Monitor;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupFinder;
+import heartbeat4j.protocol.model.resource.GroupLabels;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.model.resource.ResourceIdentity;
@@ -87,6 +88,19 @@ public record StatusDocument(
     dropped = new TreeMap<>(dropped);
     ignored = new TreeMap<>(ignored);
     problems = List.copyOf(problems);
+  }
+
+  /** A copy of an assessed document in which the groups and their problems have these labels. */
+  public StatusDocument withLabels(GroupLabels labels) {
+    return withAssessment(
+        groups.stream().map(it -> it.copy(labels.labelOf(it.name()), it.cluster())).toList(),
+        problems.stream().map(it -> it.withLabels(labels)).toList());
+  }
+
+  public GroupLabels labels() {
+    SortedMap<String, String> labels = new TreeMap<>();
+    groups.forEach(group -> group.label().ifPresent(it -> labels.put(group.name(), it)));
+    return new GroupLabels(labels);
   }
 
   /** A copy with the results of an assessment. */
@@ -219,6 +233,7 @@ public record StatusDocument(
   /**
    * A resource group as this node sees it.
    *
+   * @param label from {@code group_name} in this node's ha.cf
    * @param ownership absent if a peer reports only local and foreign resource sets
    * @param wanted absent while no node is eligible, and from an older daemon
    * @param ageMillis the time since this node saw its owners or its state change; absent from an
@@ -229,6 +244,7 @@ public record StatusDocument(
    */
   public record GroupView(
       String name,
+      Optional<String> label,
       String preferred,
       boolean claimed,
       OpenEnum<GroupStatus> state,
@@ -243,9 +259,19 @@ public record StatusDocument(
       resources = List.copyOf(resources);
     }
 
+    /** The name for people: its label, if it has one. */
+    public String displayName() {
+      return label.orElse(name);
+    }
+
     public GroupView withCluster(GroupSummary summary) {
+      return copy(label, summary);
+    }
+
+    private GroupView copy(Optional<String> newLabel, GroupSummary summary) {
       return new GroupView(
           name,
+          newLabel,
           preferred,
           claimed,
           state,
@@ -426,10 +452,10 @@ public record StatusDocument(
     return findNode(name).filter(node -> node.state().is(NodeStatus.DEAD)).isPresent();
   }
 
-  /** Finds a group by its name, or by a resource, address or script unique to it. */
+  /** Finds a group by its name or label, or by a resource, address or script unique to it. */
   public Optional<GroupView> findGroup(String name) {
     List<Group> lines = groups.stream().map(GroupView::toGroup).toList();
-    List<Group> found = GroupFinder.findMatches(lines, name);
+    List<Group> found = GroupFinder.findMatches(lines, labels().resolve(name));
     return found.size() == 1
         ? Optional.of(groups.get(lines.indexOf(found.getFirst())))
         : Optional.empty();

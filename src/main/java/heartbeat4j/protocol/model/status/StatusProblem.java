@@ -1,7 +1,9 @@
 package heartbeat4j.protocol.model.status;
 
+import heartbeat4j.protocol.model.resource.GroupLabels;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
@@ -14,11 +16,22 @@ import java.util.function.UnaryOperator;
  * @param subject the name of the affected object, of the code's {@link SubjectType}
  * @param text a sentence without a full stop; may quote resources and script output
  * @param nextStep what the operator should do; names no group or check other than the subject
+ * @param label that of the subject, if it is a group; the sentences then use it
  */
 public record StatusProblem(
-    Code code, Severity severity, String subject, String text, String nextStep) {
+    Code code,
+    Severity severity,
+    String subject,
+    String text,
+    String nextStep,
+    Optional<String> label) {
+
+  public StatusProblem(Code code, Severity severity, String subject, String text, String nextStep) {
+    this(code, severity, subject, text, nextStep, Optional.empty());
+  }
+
   public StatusProblem(Code code, Severity severity, String subject, String text) {
-    this(code, severity, subject, text, code.nextStep.replace('\n', ' ').replace("%s", subject));
+    this(code, severity, subject, text, code.nextStepFor(subject));
   }
 
   /** A warning means reduced redundancy; critical means that a service or its data is affected. */
@@ -291,6 +304,10 @@ public record StatusProblem(
       this.nextStep = nextStep;
     }
 
+    private String nextStepFor(String subject) {
+      return nextStep.replace('\n', ' ').replace("%s", subject);
+    }
+
     public SubjectType subjectType() {
       return subjectType;
     }
@@ -301,31 +318,42 @@ public record StatusProblem(
     }
   }
 
+  /** This problem with labels in its sentences; the subject stays, because programs match it. */
+  StatusProblem withLabels(GroupLabels labels) {
+    Optional<String> own =
+        labels.labelOf(subject).filter(_ -> code.subjectType == SubjectType.GROUP);
+    String step =
+        nextStep.equals(code.nextStepFor(subject))
+            ? code.nextStepFor(own.orElse(subject))
+            : nextStep;
+    return new StatusProblem(code, severity, subject, labels.applyTo(text), step, own);
+  }
+
   /** The next step, divided before its command; undivided if another release has worded it. */
   public List<String> nextStepParts() {
-    List<String> parts = code.nextStep.replace("%s", subject).lines().toList();
+    List<String> parts = code.nextStep.replace("%s", label.orElse(subject)).lines().toList();
     return String.join(" ", parts).equals(nextStep) ? parts : List.of(nextStep);
   }
 
   /** A sentence that depends only on the code and the subject. */
   public String summary() {
-    return code.summary.replace("%s", subject);
+    return code.summary.replace("%s", label.orElse(subject));
   }
 
   /**
    * This problem without resource arguments and script output: its text is its summary.
    *
-   * @param label maps the name of a group or health check to one without arguments
+   * @param publicName maps the name of a group or health check to one without arguments
    */
-  public StatusProblem redacted(UnaryOperator<String> label) {
+  public StatusProblem redacted(UnaryOperator<String> publicName) {
     String name =
         switch (code.subjectType) {
-          case GROUP, CHECK -> label.apply(subject);
+          case GROUP, CHECK -> publicName.apply(subject);
           case NODE, ADDRESS, SERVICE -> subject;
         };
-    String summary = code.summary.replace("%s", name);
-    return name.equals(subject) || !nextStep.contains(subject)
-        ? new StatusProblem(code, severity, name, summary, nextStep)
-        : new StatusProblem(code, severity, name, summary);
+    String shown = label.orElse(name);
+    String step =
+        name.equals(subject) || !nextStep.contains(subject) ? nextStep : code.nextStepFor(shown);
+    return new StatusProblem(code, severity, name, code.summary.replace("%s", shown), step, label);
   }
 }
