@@ -1,4 +1,6 @@
 import heartbeat4j.config.model.Directive;
+import heartbeat4j.tools.CommandExamples;
+import heartbeat4j.tools.CommandGroup;
 import heartbeat4j.tools.CommandSpecs;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -152,6 +154,10 @@ public final class Pages {
       description.forEach(text -> page.paragraph(ManPage.escape(text)));
       arguments(spec, page);
       subCommands(spec, page);
+      page.section("EXAMPLES");
+      for (CommandExamples.Example example : CommandExamples.of(spec)) {
+        page.tagged(ManPage.bold(example.command()), List.of(ManPage.escape(example.effect())));
+      }
       Map<String, String> codes = spec.usageMessage().exitCodeList();
       if (!codes.isEmpty()) {
         page.section("EXIT STATUS");
@@ -233,20 +239,26 @@ public final class Pages {
       return;
     }
     page.section("COMMANDS");
+    if (spec.name().equals("ha")) {
+      CommandGroup.ALL.forEach(group -> commandGroup(spec, group, page));
+      return;
+    }
     for (CommandLine sub : spec.subcommands().values()) {
       CommandSpec of = sub.getCommandSpec();
-      boolean ownPage = spec.name().equals("ha");
-      String tag =
-          ownPage ? ManPage.bold("ha-" + of.name()) + "(8)" : ManPage.bold(synopsis(of).getFirst());
-      List<String> description = escaped(of.usageMessage().description());
-      if (ownPage) {
-        page.tagged(tag, description.subList(0, 1));
-      } else {
-        page.tagged(tag, description);
-        page.indent();
-        switches(of.options(), page);
-        page.outdent();
-      }
+      page.tagged(ManPage.bold(synopsis(of).getFirst()), escaped(of.usageMessage().description()));
+      page.indent();
+      switches(of.options(), page);
+      page.outdent();
+    }
+  }
+
+  /** These commands have pages of their own. */
+  private static void commandGroup(CommandSpec ha, CommandGroup group, ManPage page) {
+    page.subsection(group.heading());
+    for (String name : group.names()) {
+      String[] description =
+          ha.subcommands().get(name).getCommandSpec().usageMessage().description();
+      page.tagged(ManPage.bold("ha-" + name) + "(8)", escaped(description).subList(0, 1));
     }
   }
 

@@ -52,7 +52,7 @@ class HelpIT {
     List<String> subCommands =
         assertPrintsUsage(bin.resolve("ha"), "--help")
             .lines()
-            .dropWhile(line -> !line.startsWith("Commands:"))
+            .takeWhile(line -> !line.equals("Examples:"))
             .filter(line -> line.matches("  [a-z].*"))
             .map(line -> line.strip().split(" ")[0])
             .toList();

@@ -229,7 +229,7 @@ public final class CommandSpecs {
             .usageHelp(true)
             .description("Show this help and exit.")
             .build());
-    return new CommandLine(spec);
+    return CommandExamples.addToHelp(new CommandLine(spec));
   }
 
   /** Returns the output of {@code --help}. */

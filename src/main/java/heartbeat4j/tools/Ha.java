@@ -2,14 +2,6 @@ package heartbeat4j.tools;
 
 import heartbeat4j.daemon.control.RuntimePaths;
 import heartbeat4j.daemon.control.Version;
-import heartbeat4j.tools.admin.AcceptMembersCommand;
-import heartbeat4j.tools.admin.ClearCommand;
-import heartbeat4j.tools.admin.DirectorCommand;
-import heartbeat4j.tools.admin.FenceCommand;
-import heartbeat4j.tools.admin.FenceConfirmCommand;
-import heartbeat4j.tools.admin.MoveCommand;
-import heartbeat4j.tools.admin.ReloadCommand;
-import heartbeat4j.tools.admin.SettingCommands;
 import heartbeat4j.tools.agent.HostInspection;
 import heartbeat4j.tools.agent.LocalHostInspection;
 import heartbeat4j.tools.agent.LocalNodeChecks;
@@ -20,31 +12,19 @@ import heartbeat4j.tools.agent.NodeChecks;
 import heartbeat4j.tools.agent.NodeControl;
 import heartbeat4j.tools.agent.NodeFiles;
 import heartbeat4j.tools.agent.UdpProbe;
-import heartbeat4j.tools.cluster.ApplyCommand;
-import heartbeat4j.tools.cluster.InitCommand;
-import heartbeat4j.tools.cluster.KeyCommand;
-import heartbeat4j.tools.cluster.NodeCommand;
 import heartbeat4j.tools.common.Terminal;
-import heartbeat4j.tools.config.CheckCommand;
-import heartbeat4j.tools.config.ImportCommand;
-import heartbeat4j.tools.decode.DecodeCommand;
-import heartbeat4j.tools.demo.DemoCommand;
-import heartbeat4j.tools.history.HistoryCommand;
-import heartbeat4j.tools.plan.PlanCommand;
 import heartbeat4j.tools.remote.HaCommands;
 import heartbeat4j.tools.remote.ServeCommand;
 import heartbeat4j.tools.remote.Services;
 import heartbeat4j.tools.report.LocalReports;
 import heartbeat4j.tools.report.NodeReports;
-import heartbeat4j.tools.report.ReportCommand;
-import heartbeat4j.tools.status.ExplainCommand;
-import heartbeat4j.tools.status.StatusCommand;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.Spec;
 
 /** {@code ha}: the cluster administration command. */
@@ -53,43 +33,13 @@ import picocli.CommandLine.Spec;
     description = "Inspect and manage a high availability cluster.",
     mixinStandardHelpOptions = true,
     versionProvider = Ha.VersionText.class,
+    commandListHeading = "",
     footer = {
       "",
       "Directories: HA_DIR (default /etc/ha.d), HA_RUN_DIR (/run/heartbeat), HA_LIB_DIR"
           + " (/var/lib/heartbeat)."
     })
 public final class Ha implements Runnable, Services.Provider {
-  /** In the order of the help text. */
-  private static final List<Class<?>> SUBCOMMANDS =
-      List.of(
-          StatusCommand.class,
-          ExplainCommand.class,
-          HistoryCommand.class,
-          ReportCommand.class,
-          PlanCommand.class,
-          CheckCommand.class,
-          InitCommand.class,
-          ApplyCommand.class,
-          NodeCommand.class,
-          KeyCommand.class,
-          DecodeCommand.class,
-          DemoCommand.class,
-          DirectorCommand.class,
-          ImportCommand.class,
-          MoveCommand.class,
-          SettingCommands.Maintenance.class,
-          SettingCommands.Standby.class,
-          SettingCommands.Online.class,
-          SettingCommands.Disable.class,
-          SettingCommands.Enable.class,
-          ClearCommand.class,
-          ReloadCommand.class,
-          RestartCommand.class,
-          FenceCommand.class,
-          FenceConfirmCommand.class,
-          AcceptMembersCommand.class,
-          VersionCommand.class);
-
   @Spec private CommandSpec spec;
 
   public static void main(String[] arguments) {
@@ -110,7 +60,7 @@ public final class Ha implements Runnable, Services.Provider {
     if (name.equals("serve")) {
       return commandLine(List.of(ServeCommand.class));
     }
-    for (Class<?> subcommand : SUBCOMMANDS) {
+    for (Class<?> subcommand : CommandGroup.allCommands()) {
       if (subcommand.getAnnotation(Command.class).name().equals(name)) {
         return commandLine(List.of(subcommand));
       }
@@ -142,12 +92,16 @@ public final class Ha implements Runnable, Services.Provider {
   }
 
   public static CommandLine commandLine() {
-    return commandLine(SUBCOMMANDS);
+    return commandLine(CommandGroup.allCommands());
   }
 
   private static CommandLine commandLine(List<Class<?>> subcommands) {
     CommandLine command = new CommandLine(new Ha());
     subcommands.forEach(command::addSubcommand);
+    command
+        .getHelpSectionMap()
+        .put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, CommandGroup::renderAll);
+    CommandExamples.addToHelp(command);
     boolean coloured = Terminal.isColourEnabled();
     command.setColorScheme(
         CommandLine.Help.defaultColorScheme(

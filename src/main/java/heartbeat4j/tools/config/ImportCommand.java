@@ -35,11 +35,11 @@ import picocli.CommandLine.Spec;
     name = "import",
     mixinStandardHelpOptions = true,
     description = {
-      "Convert the keepalived.conf of one or all hosts to ha.cf, authkeys, haresources and"
-          + " ldirectord.cf. Report the lines that behave differently or are omitted,"
-          + " and the remaining manual steps. Given an ldirectord.cf, validate and"
-          + " normalise it.",
-      "Example: ha import alice.conf bob.conf --node alice --node bob -o new"
+      "Convert a keepalived configuration.",
+      "Converts the keepalived.conf of one or all hosts to ha.cf, authkeys, haresources and"
+          + " ldirectord.cf. Reports the lines that behave differently or are omitted,"
+          + " and the remaining manual steps. Given an ldirectord.cf, it validates and"
+          + " normalises that file."
     },
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
