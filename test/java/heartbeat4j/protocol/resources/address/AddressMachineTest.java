@@ -239,6 +239,27 @@ class AddressMachineTest implements ClusterView {
   }
 
   @Test
+  void hostThatReadsEveryProbeResultLateStillStartsTheAddress() {
+    start(FIRST);
+    stallRepeatedly(2, millis(1500));
+    assertEquals(List.of(), addedAddresses());
+
+    stallRepeatedly(1, millis(1500));
+
+    assertEquals(List.of(FIRST), addedAddresses());
+    assertLogged("check the load of this host");
+  }
+
+  @Test
+  void probeResultOlderThanDeadtimeNeverPermitsAStart() {
+    start(FIRST);
+
+    stallRepeatedly(10, POLICY.timing().deadtime().plus(PROBE.orElseThrow()));
+
+    assertEquals(List.of(), addedAddresses());
+  }
+
+  @Test
   void addressIsProbedAgainAfterItsAddMissedTheDeadline() {
     killBob(5, BOBS_MAC);
     start(FIRST);
@@ -507,6 +528,14 @@ class AddressMachineTest implements ClusterView {
   }
 
   /** Advances time in steps of 10 ms, and evaluates the state machine only at its wake-up times. */
+  private void stallRepeatedly(int times, Duration stall) {
+    for (int i = 0; i < times; i++) {
+      now = now.plus(stall);
+      machine.handle(now, probes.removeFirst());
+      evaluate();
+    }
+  }
+
   private void advance(Duration time) {
     for (Moment end = now.plus(time); !now.hasReached(end); ) {
       now = now.plus(millis(10));

@@ -65,6 +65,7 @@ public final class AddressMachine {
   /** The start jobs that a group issued together; while one must wait, all do. */
   private static final class PendingStart {
     private final List<RunScript> jobs = new ArrayList<>();
+    private final ProbeCache.Attempts probeAttempts = new ProbeCache.Attempts();
     private Moment notBefore = Moment.LONG_AGO;
     private boolean heldByHook;
 
@@ -335,7 +336,8 @@ public final class AddressMachine {
       advanceAddressState(job, State.PROBING);
       vipToProbe(start, job).ifPresent(vips::add);
     }
-    Optional<Map<String, AddressVerdict>> verdicts = collectVerdicts(now, group, vips);
+    Optional<Map<String, AddressVerdict>> verdicts =
+        collectVerdicts(now, group, vips, start.probeAttempts);
     if (verdicts.isEmpty() || deferUntilLeaseExpiry(start, verdicts.get().values())) {
       return false;
     }
@@ -380,7 +382,7 @@ public final class AddressMachine {
 
   /** By {@link Vip#id()}; empty while a probe is under way. */
   private Optional<Map<String, AddressVerdict>> collectVerdicts(
-      Moment now, GroupName group, List<Vip> vips) {
+      Moment now, GroupName group, List<Vip> vips, ProbeCache.Attempts attempts) {
     Map<String, AddressVerdict> verdicts = new LinkedHashMap<>();
     List<Vip> toProbe = new ArrayList<>();
     for (Vip vip : vips) {
@@ -398,7 +400,8 @@ public final class AddressMachine {
       return Optional.of(verdicts);
     }
     Optional<List<ProbeResult>> results =
-        probes.takeResultsOrProbe(now, group, toProbe, context.addressPolicy.probe().orElseThrow());
+        probes.takeResultsOrProbe(
+            now, group, toProbe, context.addressPolicy.probe().orElseThrow(), attempts);
     if (results.isEmpty()) {
       return Optional.empty();
     }

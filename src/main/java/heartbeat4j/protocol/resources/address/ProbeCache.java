@@ -1,5 +1,7 @@
 package heartbeat4j.protocol.resources.address;
 
+import static heartbeat4j.protocol.model.Notice.Level.WARN;
+
 import heartbeat4j.protocol.membership.Peer;
 import heartbeat4j.protocol.model.Durations;
 import heartbeat4j.protocol.model.Moment;
@@ -17,8 +19,11 @@ import java.util.stream.Stream;
 
 /** Batches conflict probes, sends them ahead of an expected takeover, and expires their results. */
 final class ProbeCache {
-  /** An older result does not permit a start. */
+  /** An older result does not permit a start, unless the host is too slow to use one in time. */
   private static final Duration VALIDITY = Duration.ofSeconds(1);
+
+  /** One expired result can be due to a single stall; this many in a row show a slow host. */
+  private static final int EXPIRIES_OF_A_SLOW_HOST = 2;
 
   /** A prefetch ends this long before its result is needed. */
   private static final Duration MARGIN = Duration.ofMillis(20);
@@ -28,7 +33,13 @@ final class ProbeCache {
   /** If the owner takes longer to stop the group, a full probe adds little to the outage. */
   private static final Duration SHORT_PROBE_WINDOW = Duration.ofSeconds(5);
 
-  private record Cached(ProbeResult result, Moment expires) {}
+  private record Cached(ProbeResult result, Moment at) {}
+
+  /** The probes that one start has sent since it last got results. */
+  static final class Attempts {
+    private int count;
+    private Duration validity = VALIDITY;
+  }
 
   private final AddressContext context;
   private final Map<String, Cached> results = new LinkedHashMap<>();
@@ -73,35 +84,56 @@ final class ProbeCache {
    * rest of their group. If one lacks a result all are probed, so they expire together.
    */
   Optional<List<ProbeResult>> takeResultsOrProbe(
-      Moment now, GroupName group, List<Vip> vips, Duration time) {
+      Moment now, GroupName group, List<Vip> vips, Duration time, Attempts attempts) {
     List<ProbeResult> found = new ArrayList<>();
     for (Vip vip : vips) {
       if (inFlight.contains(vip.id())) {
         return Optional.empty();
       }
-      if (hasValidResult(now, vip)) {
+      if (hasValidResult(now, vip, attempts.validity)) {
         found.add(results.get(vip.id()).result());
       }
     }
     vips.forEach(vip -> results.remove(vip.id()));
     if (found.size() == vips.size()) {
+      attempts.count = 0;
       return Optional.of(found);
+    }
+    if (attempts.count++ >= EXPIRIES_OF_A_SLOW_HOST) {
+      extendValidity(group, attempts);
     }
     enqueueProbes(
         now, group, Stream.concat(vips.stream(), context.vipsToAdd(group).stream()).toList(), time);
     return Optional.empty();
   }
 
-  private boolean hasValidResult(Moment now, Vip vip) {
+  /**
+   * An event loop that is always late would otherwise probe for ever. The limit is deadtime,
+   * because the peers take over from a node that is later than that.
+   */
+  private void extendValidity(GroupName group, Attempts attempts) {
+    Duration limit = context.policy.timing().deadtime();
+    if (attempts.validity.compareTo(limit) >= 0) {
+      return;
+    }
+    attempts.validity = Durations.shorter(Durations.multiply(attempts.validity, 2), limit);
+    context.log(
+        WARN,
+        ("the address probes of group %s keep expiring before it can start; accepting results"
+                + " that are up to %d ms old; check the load of this host")
+            .formatted(group, attempts.validity.toMillis()));
+  }
+
+  private boolean hasValidResult(Moment now, Vip vip, Duration validity) {
     Cached cached = results.get(vip.id());
-    return cached != null && !now.hasReached(cached.expires());
+    return cached != null && !now.hasReached(cached.at().plus(validity));
   }
 
   private void enqueueProbes(Moment now, GroupName group, List<Vip> vips, Duration full) {
     Moment until = shortUntil.remove(group);
     Duration time = until == null || now.hasReached(until) ? full : SHORT_PROBE;
     for (Vip vip : vips) {
-      if (!hasValidResult(now, vip) && inFlight.add(vip.id())) {
+      if (!hasValidResult(now, vip, VALIDITY) && inFlight.add(vip.id())) {
         batches.computeIfAbsent(time, _ -> new ArrayList<>()).add(vip);
       }
     }
@@ -145,7 +177,7 @@ final class ProbeCache {
       inFlight.remove(id);
       // A host that answers a prefetch may release the address before the start.
       if (result.hasFoundNoHost() || event.probe().purpose() == AddressAction.Purpose.START) {
-        results.put(id, new Cached(result, event.at().plus(VALIDITY)));
+        results.put(id, new Cached(result, event.at()));
       }
     }
   }
