@@ -3,6 +3,9 @@ package heartbeat4j.config;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import heartbeat4j.config.model.HostFacts;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -48,6 +51,31 @@ class HostSetupWarningsTest {
     host.entries.put("/etc/systemd/system/httpd.service", FakeHostFacts.link("root", "/dev/null"));
 
     assertEquals(List.of(), warnings(""));
+  }
+
+  @Test
+  void dropInThatClosesAnOrderingCycleWithTheDaemonIsReported() throws IOException {
+    String unit = "/lib/systemd/system/heartbeat.service";
+    host.files.put(unit, HostFacts.FileKind.PLAIN);
+    host.fileContents.put(unit, Files.readString(Path.of("src/main/deb/heartbeat.service")));
+    String docker = "/etc/systemd/system/docker.service.d/order.conf";
+    String daemon = "/etc/systemd/system/heartbeat.service.d/order.conf";
+    host.fileContents.put(docker, "[Unit]\n#After=heartbeat.service\nBefore=heartbeat.service\n");
+    host.fileContents.put(docker + ".old", "[Unit]\nAfter=heartbeat.service\n");
+    host.fileContents.put(daemon, "[Unit]\nBefore=cron.service\n");
+    assertEquals(List.of(), warnings(""));
+
+    host.fileContents.put(docker, "[Unit]\nAfter = cron.service \\\n  heartbeat.service\n");
+    host.fileContents.put(daemon, "[Unit]\nBefore=cron.service libvirtd.service\n");
+
+    String warning =
+        "ha.cf: warning: %s and heartbeat.service are each ordered after the other, so systemd may"
+            + " not start one of them at boot; remove %s from %s";
+    assertEquals(
+        List.of(
+            warning.formatted("docker.service", "After=heartbeat.service", docker),
+            warning.formatted("libvirtd.service", "Before=libvirtd.service", daemon)),
+        warnings(""));
   }
 
   @Test

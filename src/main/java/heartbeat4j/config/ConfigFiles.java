@@ -9,6 +9,7 @@ import heartbeat4j.config.hacf.HealthTargets;
 import heartbeat4j.config.hacf.MetricsDirectiveParser;
 import heartbeat4j.config.hacf.SerialChecks;
 import heartbeat4j.config.haresources.HaResourcesParser;
+import heartbeat4j.config.host.OrderingCycles;
 import heartbeat4j.config.host.SafeFiles;
 import heartbeat4j.config.model.AuthKeys;
 import heartbeat4j.config.model.ConfigText;
@@ -63,6 +64,7 @@ public record ConfigFiles(
     }
     haCf.ifPresent(_ -> checkPermissions(problems, hostFacts, HA_CF));
     haresources.ifPresent(_ -> checkPermissions(problems, hostFacts, HARESOURCES));
+    new OrderingCycles(hostFacts).warnings().forEach(it -> problems.at(HA_CF, 0).warn("%s", it));
     Optional<AuthKeys> keys = parseKeys(problems, hostFacts);
     List<Group> groups =
         validateAndNormalize(problems, HARESOURCES, haresources)

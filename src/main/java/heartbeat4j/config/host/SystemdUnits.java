@@ -76,12 +76,16 @@ public final class SystemdUnits {
         .orElse(unit);
   }
 
-  /** The unit's own file, or else that of its template. */
   private Optional<HostFacts.Entry> unitFile(String unit) {
+    return unitPath(unit).flatMap(host::directoryEntry);
+  }
+
+  /** The unit's own file, or else that of its template. */
+  Optional<String> unitPath(String unit) {
     return Stream.of(unit, unit.replaceFirst("@.*\\.", "@."))
         .distinct()
         .flatMap(name -> DIRECTORIES.stream().map(directory -> directory + "/" + name))
-        .flatMap(path -> host.directoryEntry(path).stream())
+        .filter(path -> host.directoryEntry(path).isPresent())
         .findFirst();
   }
 }
