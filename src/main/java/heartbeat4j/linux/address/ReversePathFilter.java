@@ -107,9 +107,8 @@ public final class ReversePathFilter {
 
   private static String describe(String strict, String outgoing) {
     // In the name of a setting, sysctl expects a slash for the dot in the name of a VLAN.
-    return ("rp_filter is strict on %s, but the route to its subnet leaves through %s, so packets"
-            + " from clients are dropped; set net.ipv4.conf.%s.rp_filter=2 with sysctl, and in"
-            + " /etc/sysctl.d")
+    return ("rp_filter is strict on %s, but the route to its subnet leaves through %s, so clients"
+            + " lose packets; set the sysctl net.ipv4.conf.%s.rp_filter=2")
         .formatted(strict, outgoing, strict.replace('.', '/'));
   }
 }
