@@ -6,10 +6,11 @@ import static java.util.stream.Collectors.joining;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
 
-/** What happens to all services of a {@link ServicePair} at once. Each proves that it happened. */
+/** What happens to the services of a {@link ServicePair} at once. Each proves that it happened. */
 enum Disturbance {
   SLOW_RELOAD(Effect.NONE),
   LOG_ROTATION(Effect.NONE),
@@ -20,7 +21,8 @@ enum Disturbance {
   REINSTALLATION(Effect.RESTART_BY_PACKAGE),
   CRASH(Effect.RESTART),
   SWITCHOVER(Effect.HANDOVER),
-  HANG(Effect.RESTART_OR_FAILOVER),
+  HANG(Effect.RESTART),
+  HANG_WITH_FAILED_STOP(Effect.RESTART_OR_FAILOVER),
   SHUTDOWN(Effect.HANDOVER),
   POWER_CUT(Effect.FAILOVER);
 
@@ -56,6 +58,13 @@ enum Disturbance {
     return effect;
   }
 
+  /** A failed stop reboots the host, which would hide how the other services recover. */
+  List<RealService> affectedServices(ServicePair pair) {
+    return pair.services().stream()
+        .filter(service -> this != (service.failsToStopWhenHung() ? HANG : HANG_WITH_FAILED_STOP))
+        .toList();
+  }
+
   /** Returns when the cause is over; the services may still be recovering. */
   void inflict(ServicePair pair) {
     switch (this) {
@@ -68,7 +77,7 @@ enum Disturbance {
       case REINSTALLATION -> reinstall(pair);
       case CRASH -> sh(pair.owner(), signal("KILL", pair));
       case SWITCHOVER -> pair.switchOver(pair.owner());
-      case HANG -> sh(pair.owner(), suspend(pair));
+      case HANG, HANG_WITH_FAILED_STOP -> sh(pair.owner(), suspend(pair));
       case SHUTDOWN -> shutDown(pair);
       case POWER_CUT -> pair.owner().powerCut();
     }
@@ -78,7 +87,7 @@ enum Disturbance {
    * The delay follows the unit's own reload commands; MariaDB and Redis have none. The "+" exempts
    * it from the unit's sandbox.
    */
-  private static void reloadSlowly(ServicePair pair) {
+  private void reloadSlowly(ServicePair pair) {
     sh(
         pair.owner(),
         """
@@ -98,7 +107,7 @@ enum Disturbance {
             .formatted(words(pair, RealService::unit), OUTAGE_SECONDS));
   }
 
-  private static void rotateLogs(ServicePair pair) {
+  private void rotateLogs(ServicePair pair) {
     sh(
         pair.owner(),
         """
@@ -156,7 +165,7 @@ enum Disturbance {
   }
 
   /** First the file system, as for a snapshot of the disk, and then the processes. */
-  private static void freeze(ServicePair pair) {
+  private void freeze(ServicePair pair) {
     if (pair.services().stream().anyMatch(RealService::storesData)) {
       sh(
           pair.owner(),
@@ -209,7 +218,7 @@ enum Disturbance {
   }
 
   /** Shell text that signals every process of the services, and lists them in $pids. */
-  private static String signal(String name, ServicePair pair) {
+  private String signal(String name, ServicePair pair) {
     return """
         pids=
         for unit in %s; do
@@ -223,7 +232,7 @@ enum Disturbance {
   }
 
   /** A process may have exited before the signal, but none may still run. */
-  private static String suspend(ServicePair pair) {
+  private String suspend(ServicePair pair) {
     return signal("STOP", pair)
         + """
         timeout 20 sh -c 'while ps -o state= -p "$0" | grep -q "[RS]"; do sleep 0.2; done' \
@@ -231,8 +240,8 @@ enum Disturbance {
         """;
   }
 
-  private static String words(ServicePair pair, Function<RealService, String> word) {
-    return pair.services().stream().map(word).collect(joining(" "));
+  private String words(ServicePair pair, Function<RealService, String> word) {
+    return affectedServices(pair).stream().map(word).collect(joining(" "));
   }
 
   @Override

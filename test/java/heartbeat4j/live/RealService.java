@@ -270,6 +270,11 @@ enum RealService {
     return this == POSTGRESQL || this == MARIADB || this == POSTFIX;
   }
 
+  /** Postfix's ExecStop= then exits with an error, although it has killed the processes. */
+  boolean failsToStopWhenHung() {
+    return this == POSTFIX;
+  }
+
   String unit() {
     return installation.unit() + ".service";
   }

@@ -65,6 +65,10 @@ class ServicesIT {
   }
 
   private void run(ServicePair pair, Disturbance disturbance) throws InterruptedException {
+    List<RealService> affected = disturbance.affectedServices(pair);
+    if (affected.isEmpty()) {
+      return;
+    }
     report(disturbance + " on " + pair.owner().name());
     Baseline baseline = new Baseline(pair);
 
@@ -79,7 +83,7 @@ class ServicesIT {
       case RESTART, RESTART_OR_FAILOVER, HANDOVER, FAILOVER -> {}
     }
 
-    for (RealService service : pair.services()) {
+    for (RealService service : affected) {
       try {
         pair.awaitServed(service);
         baseline.assertEffect(disturbance.effect(), service);
