@@ -76,3 +76,16 @@ tests:
         exp_samples:
           - {labels: '{alertname="HeartbeatProblem",job="owned"}', value: 1}
           - {labels: '{alertname="HeartbeatGroupDown",job="free"}', value: 1}
+
+  - name: a node that has shut down is not reported as dead
+    input_series:
+      - series: 'heartbeat_node_state{job="c",node="bob",state="dead"}'
+        values: 1x9
+      - series: 'heartbeat_node_shut_down{job="c",node="bob"}'
+        values: 1x9
+    interval: 4m
+    promql_expr_test:
+      - eval_time: 8m
+        expr: count by (alertname, node) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - {labels: '{alertname="HeartbeatNodeShutDown",node="bob"}', value: 1}

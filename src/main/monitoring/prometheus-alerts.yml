@@ -61,11 +61,24 @@ groups:
           max by (job, node) (
             label_replace(heartbeat_node_state{state="dead"}, "node", "$1", "exported_node", "(.+)")
           ) == 1
+          unless on (job, node)
+          label_replace(heartbeat_node_shut_down == 1, "node", "$1", "exported_node", "(.+)")
         labels:
           severity: warning
         annotations:
           summary: "Node {{ $labels.node }} of cluster {{ $labels.job }} is declared dead"
           description: Check its power, network and heartbeat service.
+
+      - alert: HeartbeatNodeShutDown
+        expr: >-
+          max by (job, node) (
+            label_replace(heartbeat_node_shut_down, "node", "$1", "exported_node", "(.+)")
+          ) == 1
+        labels:
+          severity: warning
+        annotations:
+          summary: "Node {{ $labels.node }} of cluster {{ $labels.job }} has shut down"
+          description: When the work on it is done, start heartbeat there.
 
       - alert: HeartbeatSplitBrain
         # Each node's own state counts, so this works when the nodes have lost contact.

@@ -99,4 +99,37 @@ class NagiosResultTest {
     assertEquals(
         3, Ha.commandLine().setErr(ignored).execute(("status " + arguments).split(" ", -1)));
   }
+
+  @Test
+  void cleanShutdownIsNotReportedAsAFailure() {
+    StatusEditor status = new StatusEditor().peerDead().set("nodes.1.shutDown", "true");
+
+    String line = check(status.document(), Optional.empty());
+
+    assertTrue(line.startsWith("1 HEARTBEAT WARNING - node secondary has shut down | "), line);
+  }
+
+  @Test
+  void disabledGroupsAreCountedSeparately() {
+    StatusEditor status =
+        new StatusEditor().group("primary", "web").group("", "db").set("admin.disabled", "[db]");
+
+    String line = check(status.document(), Optional.empty());
+
+    assertTrue(
+        line.startsWith(
+            "0 HEARTBEAT OK - 2 of 2 nodes online, 1 of 2 groups started, 1 disabled |"),
+        line);
+  }
+
+  @Test
+  void clusterAndEachGroupWarnWhileAllGroupsAreDisabled() {
+    StatusEditor status =
+        new StatusEditor().group("", "web").group("", "db").set("admin.disabled", "[web,db]");
+
+    for (Optional<String> group : List.of(Optional.<String>empty(), Optional.of("db"))) {
+      String line = check(status.document(), group);
+      assertTrue(line.startsWith("1 HEARTBEAT WARNING - all groups are disabled | "), line);
+    }
+  }
 }

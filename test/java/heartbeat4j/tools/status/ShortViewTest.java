@@ -193,6 +193,16 @@ class ShortViewTest {
 
     assertTrue(text.startsWith("WARNING: 1 of 2 nodes online"), text);
     assertTrue(text.contains("node secondary has shut down"), text);
-    assertTrue(text.contains("secondary  dead"), text);
+    assertTrue(text.contains("secondary  stopped"), text);
+  }
+
+  @Test
+  void cleanShutdownIsNoFailureAfterDeadtimeEither() {
+    String text = screen(new StatusEditor().peerDead().set("nodes.1.shutDown", "true"));
+
+    assertTrue(
+        text.contains("node secondary has shut down\n    next: when the work on secondary is done"),
+        text);
+    assertTrue(text.contains("secondary  stopped"), text);
   }
 }

@@ -104,6 +104,12 @@ final class Metrics {
         "1 for the state in which this node sees the node.",
         nodes.stream().flatMap(Metrics::stateSamples));
     out.writeGauge(
+        "node_shut_down",
+        "1 if the node is dead because it has shut down cleanly.",
+        nodes.stream()
+            .filter(node -> !node.ping())
+            .map(node -> Sample.of(node.state().is(NodeStatus.STOPPED), "node", node.name())));
+    out.writeGauge(
         "node_standby",
         "1 if the node is in standby.",
         nodes.stream()
@@ -120,8 +126,9 @@ final class Metrics {
   }
 
   private static Stream<Sample> stateSamples(Node node) {
-    return stateSamples(
-        "node", node.name(), node.ping() ? PING_STATES : MEMBER_STATES, node.state());
+    OpenEnum<NodeStatus> state =
+        node.state().is(NodeStatus.STOPPED) ? OpenEnum.of(NodeStatus.DEAD) : node.state();
+    return stateSamples("node", node.name(), node.ping() ? PING_STATES : MEMBER_STATES, state);
   }
 
   private static <E extends Enum<E>> Stream<Sample> stateSamples(

@@ -5,6 +5,7 @@ import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.PublicNames;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.protocol.model.status.ClusterCounts;
 import heartbeat4j.protocol.model.status.GroupStatus;
 import heartbeat4j.protocol.model.status.GroupSummary;
 import heartbeat4j.protocol.model.status.HealthCheckStatus;
@@ -49,6 +50,7 @@ record PublicStatus(
     List<StatusDocument.Counters> links,
     Map<String, Long> refused,
     StatusProblems problems,
+    ClusterCounts counts,
     boolean settled,
     long unixMillis,
     UnaryOperator<String> publicName) {
@@ -123,6 +125,7 @@ record PublicStatus(
         document.dropped(),
         new StatusProblems(
             document.problems().stream().map(problem -> redacted(problem, names)).toList()),
+        ClusterCounts.of(document, document.groups()),
         document.settled(),
         System.currentTimeMillis(),
         group -> publicNameOf(group, names));

@@ -96,18 +96,14 @@ final class StatusPage {
   }
 
   private void addVerdict(PublicStatus status) {
-    List<Node> members = status.nodes().stream().filter(it -> !it.ping()).toList();
     html.add(
         """
                 <section id=verdict class='verdict {}'><p class=state>{}</p>
-                <p>{} of {} nodes online, {} of {} groups started{}{}</p></section>
+                <p>{}{}{}</p></section>
                 """,
         status.problems().verdict().id(),
         status.problems().verdict().name(),
-        members.stream().filter(it -> it.state().is(NodeStatus.ACTIVE)).count(),
-        members.size(),
-        status.groups().values().stream().filter(it -> it.cluster().isStarted()).count(),
-        status.groups().size(),
+        status.counts().describe(),
         status.settled() ? "" : ", in transition",
         status.operational() ? "" : "; this node is not an active member");
   }
@@ -149,7 +145,9 @@ final class StatusPage {
       html.add("<td class=time>{}<td>", self ? "this node" : seen);
       for (StatusDocument.Link link : node.links()) {
         html.add("<div>{} ", link.name());
-        html.addState(Tone.ofLink(link.state()), link.state().text());
+        html.addState(
+            node.state().is(NodeStatus.STOPPED) ? Tone.DISABLED : Tone.ofLink(link.state()),
+            link.state().text());
         html.add("</div>");
       }
     }

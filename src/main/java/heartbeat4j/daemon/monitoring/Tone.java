@@ -25,7 +25,7 @@ enum Tone {
     }
     return switch (state.constant().get()) {
       case ACTIVE, UP, PING -> OK;
-      case INIT, OBSERVING -> WARNING;
+      case INIT, STOPPED, OBSERVING -> WARNING;
       case DEAD -> CRITICAL;
     };
   }

@@ -74,6 +74,9 @@ final class ClusterProblems {
             document.addresses(),
             document.notified()));
     problems.addAll(failingChecks);
+    if (!groups.isEmpty() && groups.stream().allMatch(document::isDisabled)) {
+      add(Code.ALL_GROUPS_DISABLED, WARNING, document.self(), "all groups are disabled");
+    }
     if (!document.admin().settings().isEmpty()) {
       document.admin().ignoring().forEach(this::addSettingsIgnored);
     }
@@ -121,10 +124,13 @@ final class ClusterProblems {
     String diagnosis = document.condition().diagnoses().get(name);
     String cause = diagnosis == null ? "" : ": " + diagnosis;
     String state = "node " + name + " is " + node.state();
-    if (node.isDeadMember()) {
+    if (node.shutDown()) {
+      String text = "node " + name + " has shut down";
+      String nextStep = "when the work on " + name + " is done, start heartbeat there";
+      problems.add(
+          new StatusProblem(Code.NODE_DEAD, WARNING, name, text + cause, nextStep).withCause(text));
+    } else if (node.isDeadMember()) {
       add(Code.NODE_DEAD, WARNING, name, state + cause);
-    } else if (node.shutDown()) {
-      add(Code.NODE_DEAD, WARNING, name, "node " + name + " has shut down");
     } else if (node.state().is(NodeStatus.ACTIVE) || node.state().is(NodeStatus.PING)) {
       if (diagnosis != null) {
         add(Code.HEARTBEATS_LOST, WARNING, name, "node " + name + cause);

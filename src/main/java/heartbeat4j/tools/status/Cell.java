@@ -31,6 +31,7 @@ record Cell(String text, Optional<String> colour) {
       Set.of(
           NodeStatus.INIT,
           NodeStatus.UP,
+          NodeStatus.STOPPED,
           GroupStatus.STARTING,
           GroupStatus.STOPPING,
           GroupStatus.UNKNOWN,

@@ -2,6 +2,7 @@ package heartbeat4j.tools.status;
 
 import heartbeat4j.daemon.control.ControlResult;
 import heartbeat4j.daemon.control.status.StatusJson;
+import heartbeat4j.protocol.model.status.ClusterCounts;
 import heartbeat4j.protocol.model.status.StatusDocument;
 import heartbeat4j.protocol.model.status.StatusDocument.GroupView;
 import heartbeat4j.protocol.model.status.StatusProblem;

@@ -1,5 +1,6 @@
 package heartbeat4j.tools.status;
 
+import heartbeat4j.protocol.model.status.ClusterCounts;
 import heartbeat4j.protocol.model.status.GroupStatus;
 import heartbeat4j.protocol.model.status.GroupSummary;
 import heartbeat4j.protocol.model.status.NodeStatus;

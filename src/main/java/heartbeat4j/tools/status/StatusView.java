@@ -145,7 +145,7 @@ public record StatusView(StatusDocument document, boolean coloured) {
     links.setEmptyValue("-");
     node.links().forEach(link -> links.add(link.name() + " " + link.state()));
     boolean anyDead = node.links().stream().anyMatch(it -> it.state().is(LinkStatus.DEAD));
-    return anyDead ? Cell.coloured(links.toString(), RED) : Cell.of(links);
+    return anyDead && !node.shutDown() ? Cell.coloured(links.toString(), RED) : Cell.of(links);
   }
 
   private void addGroups(StringJoiner lines) {

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 class OpenEnumTest {
   @Test
   void constantsKeepTheirPublishedTexts() {
-    assertTexts("init,up,active,ping,dead,observing", NodeStatus.values());
+    assertTexts("init,up,active,ping,dead,stopped,observing", NodeStatus.values());
     assertTexts("up,dead", LinkStatus.values());
     assertTexts("normal,ping", Status.Kind.values());
     assertTexts("none,local,foreign,all", Holdings.values());

@@ -9,6 +9,8 @@ public enum NodeStatus {
   /** A ping node that replies. */
   PING,
   DEAD,
+  /** It has shut down cleanly. This is only displayed; JSON and metrics have a flag instead. */
+  STOPPED,
   /** The state that an observer reports for itself. */
   OBSERVING
 }

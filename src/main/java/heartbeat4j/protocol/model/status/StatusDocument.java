@@ -210,9 +210,9 @@ public record StatusDocument(
       return type.is(Status.Kind.PING);
     }
 
-    /** The state for operators, in which a node is dead as soon as it has shut down. */
+    /** The state for operators, which tells a clean shutdown from a failure. */
     public OpenEnum<NodeStatus> effectiveState() {
-      return shutDown ? OpenEnum.of(NodeStatus.DEAD) : state;
+      return shutDown ? OpenEnum.of(NodeStatus.STOPPED) : state;
     }
   }
 

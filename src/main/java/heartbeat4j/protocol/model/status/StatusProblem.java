@@ -17,6 +17,7 @@ import java.util.function.UnaryOperator;
  * @param text a sentence without a full stop; may quote resources and script output
  * @param nextStep what the operator should do; names no group or check other than the subject
  * @param label that of the subject, if it is a group; the sentences then use it
+ * @param cause a public sentence that is more exact than the code's summary, and replaces it
  */
 public record StatusProblem(
     Code code,
@@ -24,10 +25,11 @@ public record StatusProblem(
     String subject,
     String text,
     String nextStep,
-    Optional<String> label) {
+    Optional<String> label,
+    Optional<String> cause) {
 
   public StatusProblem(Code code, Severity severity, String subject, String text, String nextStep) {
-    this(code, severity, subject, text, nextStep, Optional.empty());
+    this(code, severity, subject, text, nextStep, Optional.empty(), Optional.empty());
   }
 
   public StatusProblem(Code code, Severity severity, String subject, String text) {
@@ -200,6 +202,8 @@ public record StatusProblem(
         SubjectType.NODE,
         "no group starts, because wait_for_all waits for %s",
         "start heartbeat on %s, or power it off and run\nha fence-confirm %s"),
+    ALL_GROUPS_DISABLED(
+        SubjectType.NODE, "all groups are disabled", "to start a group, run\nha enable GROUP"),
     ADDRESS_IN_USE(
         SubjectType.GROUP,
         "group %s waits for an address that another host uses",
@@ -318,6 +322,10 @@ public record StatusProblem(
     }
   }
 
+  public StatusProblem withCause(String sentence) {
+    return new StatusProblem(code, severity, subject, text, nextStep, label, Optional.of(sentence));
+  }
+
   /** This problem with labels in its sentences; the subject stays, because programs match it. */
   StatusProblem withLabels(GroupLabels labels) {
     Optional<String> own =
@@ -326,7 +334,7 @@ public record StatusProblem(
         nextStep.equals(code.nextStepFor(subject))
             ? code.nextStepFor(own.orElse(subject))
             : nextStep;
-    return new StatusProblem(code, severity, subject, labels.applyTo(text), step, own);
+    return new StatusProblem(code, severity, subject, labels.applyTo(text), step, own, cause);
   }
 
   /** The next step, divided before its command; undivided if another release has worded it. */
@@ -335,9 +343,13 @@ public record StatusProblem(
     return String.join(" ", parts).equals(nextStep) ? parts : List.of(nextStep);
   }
 
-  /** A sentence that depends only on the code and the subject. */
+  /** A sentence without script output, in which only the subject can have arguments. */
   public String summary() {
-    return code.summary.replace("%s", label.orElse(subject));
+    return summary(label.orElse(subject));
+  }
+
+  private String summary(String name) {
+    return cause.orElse(code.summary.replace("%s", name));
   }
 
   /**
@@ -354,6 +366,6 @@ public record StatusProblem(
     String shown = label.orElse(name);
     String step =
         name.equals(subject) || !nextStep.contains(subject) ? nextStep : code.nextStepFor(shown);
-    return new StatusProblem(code, severity, name, code.summary.replace("%s", shown), step, label);
+    return new StatusProblem(code, severity, name, summary(shown), step, label, cause);
   }
 }

@@ -16,6 +16,7 @@ public record StatusProblems(List<StatusProblem> list) {
   private static final Set<Code> AFFECT_ALL_GROUPS =
       EnumSet.of(
           Code.NO_QUORUM,
+          Code.ALL_GROUPS_DISABLED,
           Code.OBSERVER_DIFFERENCE,
           Code.CONFIGURATION_DIFFERS,
           Code.NODE_OUTDATED,

@@ -1,7 +1,5 @@
-package heartbeat4j.tools.status;
+package heartbeat4j.protocol.model.status;
 
-import heartbeat4j.protocol.model.status.NodeStatus;
-import heartbeat4j.protocol.model.status.StatusDocument;
 import heartbeat4j.protocol.model.status.StatusDocument.GroupView;
 import heartbeat4j.protocol.model.status.StatusDocument.Node;
 import java.util.List;
@@ -11,32 +9,35 @@ import java.util.List;
  *
  * @param startedLocally the groups that are started on this node
  */
-record ClusterCounts(long online, long nodes, long started, long startedLocally, long groups) {
-  static ClusterCounts of(StatusDocument document, List<GroupView> groups) {
+public record ClusterCounts(
+    long online, long nodes, long started, long startedLocally, long disabled, long groups) {
+  public static ClusterCounts of(StatusDocument document, List<GroupView> groups) {
     List<Node> members = document.nodes().stream().filter(node -> !node.isPingNode()).toList();
     return new ClusterCounts(
         members.stream().filter(node -> node.effectiveState().is(NodeStatus.ACTIVE)).count(),
         members.size(),
         groups.stream().filter(it -> it.cluster().isStarted()).count(),
         countStartedOn(document.self(), groups),
+        groups.stream().filter(document::isDisabled).count(),
         groups.size());
   }
 
-  static long countStartedOn(String node, List<GroupView> groups) {
+  public static long countStartedOn(String node, List<GroupView> groups) {
     return groups.stream()
         .map(GroupView::cluster)
         .filter(it -> it.isStarted() && it.nodes().contains(node))
         .count();
   }
 
-  String describe() {
-    return "%d of %d %s online, %d of %d %s started"
+  public String describe() {
+    return "%d of %d %s online, %d of %d %s started%s"
         .formatted(
             online,
             nodes,
             nodes == 1 ? "node" : "nodes",
             started,
             groups,
-            groups == 1 ? "group" : "groups");
+            groups == 1 ? "group" : "groups",
+            disabled == 0 ? "" : ", " + disabled + " disabled");
   }
 }
