@@ -54,22 +54,8 @@ public final class Pages {
           "authkeys(5)",
           "ha-guarantees(7)");
 
-  /**
-   * Appended to each completion script that needs node or group names. The queries start no JVM.
-   */
-  private static final String ASK_FOR_NAMES =
-      """
-
-            # The cluster's group or node names, if heartbeat is running.
-            function _heartbeat_groups() {
-              [ -S "${HA_RUN_DIR:-/run/heartbeat}/control" ] || return
-              ha status --json 2>/dev/null | grep -o '"name":"[^"]*","preferred"' | cut -d '"' -f 4
-            }
-            function _heartbeat_nodes() {
-              [ -S "${HA_RUN_DIR:-/run/heartbeat}/control" ] || return
-              cl_status listnodes -n 2>/dev/null
-            }
-            """;
+  /** Appended to each completion script that needs node or group names. */
+  private static final Path NAME_QUERIES = Path.of("src/build/completion-names.sh");
 
   private final Path folder;
   private final String version;
@@ -313,9 +299,10 @@ public final class Pages {
       script =
           script
                   .replace("(\"@nodes@\")", "($(_heartbeat_nodes))")
+                  .replace("(\"@owners@\")", "($(_heartbeat_owners))")
                   .replace("(\"@groups@\")", "($(_heartbeat_groups))")
                   .replace("(\"@groups@ @nodes@\")", "($(_heartbeat_groups) $(_heartbeat_nodes))")
-              + ASK_FOR_NAMES;
+              + Files.readString(NAME_QUERIES);
     }
     Path bash = Files.createDirectories(folder.resolve("bash-completion/completions"));
     Files.writeString(bash.resolve(name), script);

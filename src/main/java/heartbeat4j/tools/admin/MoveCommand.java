@@ -38,7 +38,7 @@ public final class MoveCommand implements Callable<Integer> {
   @Parameters(
       index = "1",
       paramLabel = "NODE",
-      completionCandidates = CompletionPlaceholders.Nodes.class,
+      completionCandidates = CompletionPlaceholders.Owners.class,
       description = "Target node.")
   private String node;
 

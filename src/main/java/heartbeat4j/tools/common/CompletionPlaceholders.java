@@ -26,6 +26,14 @@ public final class CompletionPlaceholders {
     }
   }
 
+  /** For a parameter that names a node that can run groups. */
+  public record Owners() implements Iterable<String> {
+    @Override
+    public Iterator<String> iterator() {
+      return List.of("@owners@").iterator();
+    }
+  }
+
   /** For a parameter that names a group or a node. */
   public record Both() implements Iterable<String> {
     @Override
