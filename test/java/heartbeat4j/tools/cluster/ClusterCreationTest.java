@@ -68,6 +68,22 @@ class ClusterCreationTest {
   }
 
   @Test
+  void groupIsNamedAfterItsLastService() {
+    cluster.run("alice", init(false, "job", "web::a", "Delay::1"));
+
+    assertContains(bob.read("ha.cf"), "\ngroup_name web web\n");
+  }
+
+  @Test
+  void groupGetsNoLabelThatAnOlderNodeWouldReject() {
+    bob.runsVersion42 = true;
+
+    cluster.run("alice", init(false, "web"));
+
+    assertEquals(List.of(), HaCfText.of(alice.read("ha.cf")).namesOf("group_name"));
+  }
+
+  @Test
   void outputHasTheMonitorsAndWarnsOfARunningService() throws IOException {
     alice.inspection.services.put("web", RUNNING);
 

@@ -54,6 +54,7 @@ final class InProcessCluster {
   private static final Set<String> ADDED_AFTER_42 =
       Set.of(
           "compare",
+          "directives",
           "tryReload",
           "removalObstacle",
           "history",

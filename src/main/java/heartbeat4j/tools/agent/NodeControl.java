@@ -1,11 +1,18 @@
 package heartbeat4j.tools.agent;
 
+import heartbeat4j.config.model.Directive;
 import heartbeat4j.daemon.control.ControlResult;
+import java.util.List;
 import java.util.Optional;
 
 /** A node's daemon and its network. */
 public interface NodeControl {
   NodeNetwork network();
+
+  /** The ha.cf directives that the node accepts. Unknown before 4.4.0. */
+  default List<String> directives() {
+    return Directive.keywords();
+  }
 
   /** Empty if heartbeat is not running. */
   Optional<DaemonView> status();

@@ -102,7 +102,7 @@ record ClusterCreation(Coordinator coordinator, InitialFiles files, boolean forc
         files.members().stream()
             .map(it -> it.equals(local.name()) ? local : queryOrGuess(it, local, check))
             .toList();
-    InitialFiles planned = files.withUnmonitorable(check.unmonitorable);
+    InitialFiles planned = files.adaptedTo(check);
     Map<String, NodeFile> all =
         new TreeMap<>(
             planned.of(
@@ -139,6 +139,7 @@ record ClusterCreation(Coordinator coordinator, InitialFiles files, boolean forc
   private NodeNetwork queryOrGuess(String name, NodeNetwork local, StartCheck check) {
     try {
       ClusterNode node = coordinator.connect(name);
+      check.checkLabelSupport(node);
       if (files.nodes().contains(name)) {
         check.checkServices(node, files.resources());
       }

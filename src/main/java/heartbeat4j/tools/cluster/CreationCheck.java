@@ -41,12 +41,13 @@ final class CreationCheck {
     }
     for (ClusterNode node : nodes) {
       findings.checkDaemon(node);
+      findings.checkLabelSupport(node);
       if (requested.nodes().contains(node.name)) {
         findings.checkServices(node, requested.resources());
       }
     }
     findings.risks.addAll(findings.missing);
-    InitialFiles files = requested.withUnmonitorable(findings.unmonitorable);
+    InitialFiles files = requested.adaptedTo(findings);
     List<NodeNetwork> networks = nodes.stream().map(it -> it.network).toList();
     // Each node's ha.cf has the addresses of all members.
     boolean complete = haveInterfaces(nodes) && nodes.size() == files.members().size();
@@ -131,7 +132,7 @@ final class CreationCheck {
         .findFirst();
   }
 
-  /** A repeated command keeps an ha.cf that differs only in its title and its monitors. */
+  /** A repeated command keeps an ha.cf that differs only in its title, label and monitors. */
   private void prepare(ClusterNode node, Map<String, NodeFile> files) {
     files.forEach(
         (name, file) ->
@@ -150,7 +151,7 @@ final class CreationCheck {
   }
 
   private static List<List<String>> settingsOf(String haCf) {
-    return HaCfText.of(haCf).select(it -> !it.is("", "cluster", "monitor")).stream()
+    return HaCfText.of(haCf).select(it -> !it.is("", "cluster", "group_name", "monitor")).stream()
         .map(HaCfText.Line::words)
         .toList();
   }

@@ -4,7 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import heartbeat4j.config.ConfigFiles;
 import heartbeat4j.config.model.AuthKeys;
+import heartbeat4j.config.model.LabelRules;
 import heartbeat4j.config.syntax.IpParser;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.model.resource.ResourceIdentity;
 import heartbeat4j.tools.agent.NodeFile;
@@ -27,13 +30,15 @@ import java.util.stream.Stream;
  * Writes the three files of a new cluster from the networks of its nodes.
  *
  * @param unmonitorable for each resource that a node cannot monitor, the reason
+ * @param labelled whether the group gets a label; a release before 4.4.0 would reject that line
  */
 record InitialFiles(
     List<String> nodes,
     List<String> witnesses,
     Vip vip,
     List<String> resources,
-    Map<String, String> unmonitorable) {
+    Map<String, String> unmonitorable,
+    boolean labelled) {
   static final String KEY_HEADER =
       "# Written by ha init. Keep this file secret; ha key rotate replaces the key.\n";
 
@@ -57,6 +62,13 @@ record InitialFiles(
             logfacility local0
             logfile /var/log/ha-log
             """;
+
+  private static final String LABEL =
+      """
+
+      # The name of the group in commands and in the status, then one of its resources.
+      group_name %s %s
+      """;
 
   private static final String MONITORS =
       """
@@ -84,11 +96,12 @@ record InitialFiles(
   }
 
   InitialFiles(List<String> nodes, List<String> witnesses, Vip vip, List<String> resources) {
-    this(nodes, witnesses, vip, resources, Map.of());
+    this(nodes, witnesses, vip, resources, Map.of(), /* labelled= */ true);
   }
 
-  InitialFiles withUnmonitorable(Map<String, String> reasons) {
-    return new InitialFiles(nodes, witnesses, vip, resources, Map.copyOf(reasons));
+  InitialFiles adaptedTo(StartCheck hosts) {
+    return new InitialFiles(
+        nodes, witnesses, vip, resources, Map.copyOf(hosts.unmonitorable), hosts.acceptLabels());
   }
 
   List<String> members() {
@@ -139,7 +152,27 @@ record InitialFiles(
         hasStorage()
             ? "keepalive 1\ndeadtime 30\ninitdead 120"
             : "keepalive 500ms\ndeadtime 3\ninitdead 30",
-        monitors.isEmpty() ? "" : MONITORS + monitors);
+        labelSection(all) + (monitors.isEmpty() ? "" : MONITORS + monitors));
+  }
+
+  /** Names the group after its last service, which the resources to its left support. */
+  private String labelSection(List<NodeNetwork> all) {
+    GroupName name = new GroupName(addressResource(all));
+    LabelRules rules = new LabelRules(members().stream().map(NodeName::of).toList(), List.of());
+    return resources.reversed().stream()
+        .filter(
+            it ->
+                labelled && it.matches("[!-~]+") && ResourceIdentity.isService(Resource.parse(it)))
+        .filter(it -> rules.findObjection(labelOf(it), name).isEmpty())
+        .findFirst()
+        .map(it -> LABEL.formatted(labelOf(it), monitorName(it)))
+        .orElse("");
+  }
+
+  /** For example, postgresql for postgresql@15-main.service. */
+  private static String labelOf(String service) {
+    return ResourceIdentity.agentOf(Resource.parse(service))
+        .replaceFirst("@.*|\\.(service|socket|target)$", "");
   }
 
   /** The resources that are neither addresses nor stateless. */

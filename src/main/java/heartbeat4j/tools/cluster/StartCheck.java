@@ -2,6 +2,7 @@ package heartbeat4j.tools.cluster;
 
 import heartbeat4j.config.ConfigFiles;
 import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.config.model.Directive;
 import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.model.resource.ResourceIdentity;
 import heartbeat4j.protocol.model.status.GroupStatus;
@@ -37,8 +38,26 @@ final class StartCheck {
   /** The nodes that have refused an inspection, as those with version 4.2.0 do. */
   private final Set<String> uninspected = new HashSet<>();
 
+  /** Cleared by {@link #checkLabelSupport} for the first node that does not know group_name. */
+  private boolean acceptLabels = true;
+
   StartCheck(Coordinator coordinator) {
     this.coordinator = coordinator;
+  }
+
+  void checkLabelSupport(ClusterNode node) {
+    try {
+      acceptLabels &= node.control.directives().contains(Directive.GROUP_NAME.keyword());
+    } catch (NodeException e) {
+      if (e.kind() != NodeException.Kind.REFUSED) {
+        throw e;
+      }
+      acceptLabels = false;
+    }
+  }
+
+  boolean acceptLabels() {
+    return acceptLabels;
   }
 
   void checkDaemon(ClusterNode node) {

@@ -89,6 +89,10 @@ final class ClusterFiles {
     text.add("logfacility daemon");
     addSection(
         text,
+        "# The names of the groups in commands and in the status.",
+        GroupNameWriter.of(nodes, groups));
+    addSection(
+        text,
         "# Health checks. A group does not run on a node where a required check fails.",
         healthLines());
     addSection(

@@ -138,7 +138,8 @@ public record ResourceIdentity(Kind kind, String name) {
     return agentOf(resource).equals("gcp-vpc-move-route");
   }
 
-  private static String agentOf(Resource resource) {
+  /** The type of an OCF resource; the script of any other. */
+  public static String agentOf(Resource resource) {
     List<String> arguments = resource.arguments();
     return namesOcfAgent(resource) ? arguments.get(arguments.size() - 2) : resource.script();
   }
