@@ -126,15 +126,16 @@ class ArchitectureTest {
       tools.migrate                   protocol.* config.diagnostics config.* balancer.model \
                                       balancer.config tools.migrate.*
       tools.common                    config.* daemon.control.* daemon.config
-      tools.admin                     protocol.model.status daemon.control.* tools.common
-      tools.history                   protocol.model.step daemon.control.* daemon.history \
-                                      tools.common
-      tools.status                    protocol.model protocol.model.status daemon.control.* \
-                                      tools.common tools.history
+      tools.admin                     protocol.model.resource protocol.model.status \
+                                      daemon.control.* tools.common
+      tools.history                   protocol.* config.* daemon.control.* daemon.config \
+                                      daemon.history tools.common
+      tools.status                    protocol.model protocol.model.resource protocol.model.status \
+                                      daemon.control.* tools.common tools.history
       tools.config                    protocol.model.status config.diagnostics config.* \
                                       daemon.control.* daemon.config tools.migrate.* tools.common
       tools.plan                      protocol.* config.diagnostics config.* daemon.control.* \
-                                      daemon.config tools.common
+                                      daemon.config tools.common tools.admin
       tools.decode                    protocol.model.message protocol.wire.auth protocol.wire
       tools.demo                      linux
       tools.remote                    linux config.model daemon.control daemon.config

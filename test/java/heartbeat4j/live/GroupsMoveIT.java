@@ -16,9 +16,7 @@ class GroupsMoveIT {
           + MOVED
           + " Svc::q\n";
   private static final String CHECK =
-      "track_script check interval=1s timeout=10s fall=1 rise=1 groups="
-          + MOVED
-          + " /etc/ha.d/check";
+      "track_script check interval=1s timeout=10s fall=1 rise=1 groups=queue /etc/ha.d/check";
 
   private static Cluster cluster(String... lines) {
     Cluster cluster = Cluster.build(Pair.JJ, "on", 1, lines);
@@ -33,8 +31,9 @@ class GroupsMoveIT {
 
   @Test
   void aCommandAndAHealthCheckMoveOneGroup() {
-    try (Cluster cluster = cluster(CHECK)) {
-      cluster.secondary.command("ha", "move", MOVED, "secondary").mustSucceed();
+    try (Cluster cluster = cluster(CHECK, "group_name queue Svc::q")) {
+      assertPrints(cluster.secondary, "move --wait queue secondary", "queue: running on secondary");
+      assertPrints(cluster.secondary, "history queue", "ran ha move queue secondary");
       cluster.awaitOwner("q", cluster.secondary);
       assertEquals(List.of("primary"), cluster.owners("p"), cluster.lab::diagnostics);
 
@@ -54,6 +53,11 @@ class GroupsMoveIT {
       cluster.awaitOwner("q", cluster.primary);
       cluster.awaitRscStatus("local", "local");
     }
+  }
+
+  private static void assertPrints(LabHost host, String arguments, String expected) {
+    String text = host.command("ha", arguments.split(" ")).mustSucceed().text();
+    assertTrue(text.contains(expected), text);
   }
 
   @Test

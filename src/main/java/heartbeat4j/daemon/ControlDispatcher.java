@@ -62,16 +62,21 @@ final class ControlDispatcher implements ControlHandler {
       // It changes nothing, so the history does not record it.
       handle(request, reply);
     } else {
+      ControlRequest resolved = labelTranslator().resolve(request);
       dispatch(
-          request,
+          resolved,
           () -> SocketHangup.isClosed(client),
-          components.historyService().recordCommand(request, client, reply));
+          components.historyService().recordCommand(resolved, client, reply));
     }
   }
 
   @Override
   public void handle(ControlRequest request, Consumer<ControlAnswer> reply) {
-    dispatch(request, () -> false, reply);
+    dispatch(labelTranslator().resolve(request), () -> false, reply);
+  }
+
+  private LabelTranslator labelTranslator() {
+    return new LabelTranslator(context.configuration().labels());
   }
 
   /** Queries use the reply directly; every change goes through {@link PendingRequest}. */
@@ -158,11 +163,12 @@ final class ControlDispatcher implements ControlHandler {
   }
 
   private void submitCommand(Event.OperatorCommand operatorCommand, PendingRequest pending) {
+    Consumer<ControlAnswer> reply = answer -> pending.reply(labelTranslator().label(answer));
     carryOut(
         pending,
         engine ->
             engine.onOperatorCommand(
-                context.now(), effects.registerReplyCallback(pending::reply), operatorCommand));
+                context.now(), effects.registerReplyCallback(reply), operatorCommand));
   }
 
   /** Makes the change on the event loop, unless it is too late by then. */

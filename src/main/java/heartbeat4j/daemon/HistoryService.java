@@ -170,7 +170,9 @@ final class HistoryService {
     Configuration configuration = context.configuration();
     Stream<String> all = configuration.nodes().stream().map(NodeName::text);
     return new HistoryIndex(
-        Stream.concat(Stream.of(self), all).distinct().toList(), configuration.groups());
+        Stream.concat(Stream.of(self), all).distinct().toList(),
+        configuration.groups(),
+        configuration.labels());
   }
 
   private ControlAnswer fetchFromPeer(ControlRequest.History request) throws InterruptedException {

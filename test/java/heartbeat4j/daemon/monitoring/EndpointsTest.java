@@ -17,6 +17,7 @@ import heartbeat4j.daemon.history.Failover;
 import heartbeat4j.daemon.history.HistoryEvent;
 import heartbeat4j.daemon.history.TimedEvent;
 import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.resource.GroupLabels;
 import heartbeat4j.protocol.model.status.StatusDocument;
 import heartbeat4j.protocol.model.step.OwnershipReason;
 import java.io.IOException;
@@ -25,6 +26,8 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -119,6 +122,21 @@ class EndpointsTest {
             .document();
 
     assertEquals(expected, status(OWNER));
+  }
+
+  @Test
+  void labelAddsOneSeriesAndOnePathAndNamesTheGroupOnThePage()
+      throws IOException, InterruptedException {
+    List<String> before = metrics().lines().toList();
+    daemon.document =
+        daemon.document.withLabels(new GroupLabels(new TreeMap<>(Map.of("192.0.2.10", "shop"))));
+    daemon.now = daemon.now.plus(Endpoints.METRICS_AGE_MAX);
+
+    assertHasLine(metrics(), "heartbeat_group_info{group=\"192.0.2.10\",label=\"shop\"} 1.0");
+    assertEquals(before, metrics().lines().filter(it -> !it.contains("group_info")).toList());
+    assertEquals(200, status(OWNER));
+    assertEquals(200, status("/owner/shop"));
+    assertTrue(body("/").contains("<th scope=row>shop<"));
   }
 
   @Test

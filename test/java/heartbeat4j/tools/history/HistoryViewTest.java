@@ -2,6 +2,7 @@ package heartbeat4j.tools.history;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.daemon.control.ControlResult;
 import heartbeat4j.daemon.history.EventKind;
@@ -9,10 +10,13 @@ import heartbeat4j.daemon.history.Failover;
 import heartbeat4j.daemon.history.HistoryEvent;
 import heartbeat4j.daemon.history.HistoryReport;
 import heartbeat4j.daemon.history.TimedEvent;
+import heartbeat4j.protocol.model.resource.GroupLabels;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class HistoryViewTest {
@@ -112,6 +116,23 @@ class HistoryViewTest {
             _ -> new ControlResult.UnknownCommand("unknown command \"history\""), "web"));
     assertEquals(
         List.of(), LastMove.lines(_ -> new ControlResult.Refused("observer", false), "web"));
+  }
+
+  @Test
+  void labelSelectsAndNamesAGroupWhileJsonKeepsItsName() throws IOException {
+    GroupLabels labels = new GroupLabels(new TreeMap<>(Map.of("10.0.0.1", "web")));
+    StringWriter json = new StringWriter();
+
+    HistoryReport web = HistoryCommand.filterByNodeOrGroup(REPORT.withLabels(labels), "web");
+    HistoryJson.write(web, true, json);
+
+    assertEquals(
+        HistoryView.lines(REPORT.ofGroup("10.0.0.1"), ZoneOffset.UTC)
+            .toString()
+            .replace("10.0.0.1", "web"),
+        HistoryView.lines(web, ZoneOffset.UTC).toString());
+    assertTrue(
+        json.toString().contains("\"group\":\"10.0.0.1\",\"label\":\"web\""), json::toString);
   }
 
   @Test

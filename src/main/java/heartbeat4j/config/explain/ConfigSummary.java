@@ -11,6 +11,7 @@ import heartbeat4j.protocol.model.policy.Failback;
 import heartbeat4j.protocol.model.policy.Monitor;
 import heartbeat4j.protocol.model.policy.Timing;
 import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.GroupLabels;
 import heartbeat4j.protocol.model.resource.Resource;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,7 +43,10 @@ public final class ConfigSummary {
       table.addRow("Guarantee", configuration.guarantee().describe(nodes.size()));
     }
     table.addRows(
-        "Groups", configuration.groups().stream().map(ConfigSummary::formatGroup).toList());
+        "Groups",
+        configuration.groups().stream()
+            .map(it -> formatGroup(it, configuration.labels()))
+            .toList());
     table.addRows("Health checks", formatChecks(configuration.health()));
     List<String> unmonitored = HealthExplanation.unmonitoredServices(configuration);
     if (!unmonitored.isEmpty()) {
@@ -75,10 +79,11 @@ public final class ConfigSummary {
   }
 
   /** As in haresources: the nodes in order of preference, then the resources. */
-  private static String formatGroup(Group group) {
+  private static String formatGroup(Group group, GroupLabels labels) {
     List<String> nodes = group.order().stream().map(NodeName::text).toList();
     List<String> resources = group.resources().stream().map(Resource::text).toList();
-    return ConfigText.printable(String.join(",", nodes) + ": " + String.join(" ", resources));
+    return ConfigText.printable(String.join(",", nodes) + ": " + String.join(" ", resources))
+        + labels.labelOf(group.name().text()).map(" (%s)"::formatted).orElse("");
   }
 
   private static String formatTiming(Timing timing) {

@@ -14,6 +14,7 @@ import heartbeat4j.protocol.model.policy.ResourceTimeout;
 import heartbeat4j.protocol.model.policy.ScriptLimits;
 import heartbeat4j.protocol.model.policy.Timing;
 import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.GroupLabels;
 import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.model.resource.Verb;
 import java.time.Duration;
@@ -89,7 +90,10 @@ public final class Explanation {
     lines.addAll(describeAdvertisedTimeouts());
     lines.addAll(HealthExplanation.of(configuration, agents));
     configuration.daemon().metrics().ifPresent(address -> lines.addAll(describeMetrics(address)));
-    return lines.stream().map(MessageMasker::maskByContext).toList();
+    return lines.stream()
+        .map(configuration.labels()::applyTo)
+        .map(MessageMasker::maskByContext)
+        .toList();
   }
 
   private List<String> describeMetrics(ListenAddress address) {
@@ -377,15 +381,19 @@ public final class Explanation {
     values.put("auto_failback", configuration.failback().name().toLowerCase(Locale.ROOT));
     values.put("guarantee", configuration.guarantee().name().toLowerCase(Locale.ROOT));
     values.put(
-        "groups", configuration.groups().stream().map(Explanation::groupJsonValues).toList());
+        "groups",
+        configuration.groups().stream()
+            .map(it -> groupJsonValues(it, configuration.labels()))
+            .toList());
     values.put("resource_timeouts", timeoutJsonValues(configuration.limits()));
     values.put("parameters", configuration.parameters());
     return values;
   }
 
-  private static Map<String, Object> groupJsonValues(Group group) {
+  private static Map<String, Object> groupJsonValues(Group group, GroupLabels labels) {
     Map<String, Object> values = new LinkedHashMap<>();
     values.put("name", group.name().text());
+    labels.labelOf(group.name().text()).ifPresent(it -> values.put("label", it));
     values.put("node", group.preferredNode().text());
     values.put("resources", group.resources().stream().map(Resource::text).toList());
     return values;

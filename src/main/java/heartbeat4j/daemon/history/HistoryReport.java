@@ -3,6 +3,7 @@ package heartbeat4j.daemon.history;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupFinder;
+import heartbeat4j.protocol.model.resource.GroupLabels;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.resource.Resource;
 import java.util.HashSet;
@@ -18,9 +19,14 @@ import java.util.stream.Collectors;
  * @param events in order
  * @param failovers in order; their steps are among the events, except {@link
  *     EventKind#OUTAGE_BEGAN}
+ * @param labels the present ones, which also apply to earlier events
  */
 public record HistoryReport(
-    List<Source> sources, List<Group> groups, List<TimedEvent> events, List<Failover> failovers) {
+    List<Source> sources,
+    List<Group> groups,
+    List<TimedEvent> events,
+    List<Failover> failovers,
+    GroupLabels labels) {
   /**
    * A queried node.
    *
@@ -34,6 +40,15 @@ public record HistoryReport(
     groups = List.copyOf(groups);
     events = List.copyOf(events);
     failovers = List.copyOf(failovers);
+  }
+
+  public HistoryReport(
+      List<Source> sources, List<Group> groups, List<TimedEvent> events, List<Failover> failovers) {
+    this(sources, groups, events, failovers, GroupLabels.NONE);
+  }
+
+  public HistoryReport withLabels(GroupLabels present) {
+    return new HistoryReport(sources, groups, events, failovers, present);
   }
 
   /** The events from that Unix time on; a failover that ends later is kept whole. */
@@ -60,7 +75,7 @@ public record HistoryReport(
     Set<TimedEvent> steps = new HashSet<>();
     kept.forEach(it -> steps.addAll(it.steps()));
     return new HistoryReport(
-        sources, groups, events.stream().filter(event.or(steps::contains)).toList(), kept);
+        sources, groups, events.stream().filter(event.or(steps::contains)).toList(), kept, labels);
   }
 
   public boolean hasNode(String node) {
@@ -72,7 +87,8 @@ public record HistoryReport(
    * The groups that a name denotes: configured ones as for other commands, or else groups that
    * occur only in the events.
    */
-  public List<String> findGroups(String name) {
+  public List<String> findGroups(String typed) {
+    String name = labels.resolve(typed);
     List<Group> found = GroupFinder.findMatches(groups, name);
     return (found.isEmpty() ? GroupFinder.findMatches(groupsSeenInEvents(), name) : found)
         .stream().map(group -> group.name().text()).toList();

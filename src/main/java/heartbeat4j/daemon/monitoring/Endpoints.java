@@ -80,7 +80,7 @@ final class Endpoints {
   }
 
   private static Response ownerResponse(PublicStatus status, String name) {
-    ResourceGroup group = status.groups().get(name);
+    ResourceGroup group = status.findGroup(name).orElse(null);
     if (group == null) {
       return Response.text(SC_NOT_FOUND, "no such group; ha check --verbose lists the paths");
     }

@@ -83,7 +83,7 @@ final class FailoverTimelines {
     List<Failover> failovers = incident.failovers().stream().sorted(WORST_FIRST).toList();
     Failover worst = failovers.getFirst();
     if (failovers.size() == 1) {
-      addHeading(publicName(worst), worst);
+      addHeading(status.displayName(worst.group()), worst);
     } else {
       addHeading(failovers.size() + " groups", worst);
       addOtherGroups(worst, failovers.subList(1, failovers.size()));
@@ -133,10 +133,12 @@ final class FailoverTimelines {
   }
 
   private void addOtherGroups(Failover shown, List<Failover> others) {
-    html.add("<p class=note>The steps are those of {}. Other groups:", publicName(shown));
+    html.add(
+        "<p class=note>The steps are those of {}. Other groups:",
+        status.displayName(shown.group()));
     for (int i = 0; i < Math.min(others.size(), NAMES_MAX); i++) {
       Failover other = others.get(i);
-      html.add("{} {}", i == 0 ? "" : ",", publicName(other));
+      html.add("{} {}", i == 0 ? "" : ",", status.displayName(other.group()));
       if (other.result() != Failover.Result.OK) {
         html.add(" ");
         addResult(other);
@@ -147,7 +149,7 @@ final class FailoverTimelines {
   }
 
   private void addSteps(Failover failover) {
-    String group = publicName(failover);
+    String group = status.displayName(failover.group());
     html.add("<ol>");
     List<TimedEvent> steps = failover.steps();
     for (int i = 0; i < steps.size(); i++) {

@@ -152,6 +152,14 @@ final class Metrics {
     List<String> members =
         status.nodes().stream().filter(node -> !node.ping()).map(Node::name).toList();
     out.writeGauge(
+        "group_info",
+        "The label that group_name gives to the group.",
+        groups.stream()
+            .flatMap(
+                group ->
+                    group.label().stream()
+                        .map(it -> Sample.of(1, "group", group.name(), "label", it))));
+    out.writeGauge(
         "group_state",
         "1 for the state of the group on this node.",
         groups.stream()

@@ -68,11 +68,16 @@ record PublicStatus(
   /** A resource group, where it runs, and the time since that changed. */
   record ResourceGroup(
       String name,
+      Optional<String> label,
       List<String> resources,
       boolean disabled,
       boolean unmanaged,
       GroupSummary cluster,
-      OptionalLong ageMillis) {}
+      OptionalLong ageMillis) {
+    String displayName() {
+      return label.orElse(name);
+    }
+  }
 
   /**
    * A health check that has a result.
@@ -146,6 +151,7 @@ record PublicStatus(
     GroupSummary cluster = group.cluster();
     return new ResourceGroup(
         name,
+        group.label(),
         configuredGroup.resources().stream().map(it -> describeResource(it, group)).toList(),
         document.isDisabled(group),
         document.admin().unmanaged().contains(group.name()),
@@ -208,6 +214,18 @@ record PublicStatus(
 
   private static String publicNameOf(String group, Map<String, String> names) {
     return names.containsKey(group) ? names.get(group) : PublicNames.withoutArguments(group);
+  }
+
+  /** Finds a group by its public name or its label. */
+  Optional<ResourceGroup> findGroup(String name) {
+    return Optional.ofNullable(groups.get(name))
+        .or(() -> groups.values().stream().filter(it -> it.displayName().equals(name)).findFirst());
+  }
+
+  /** Maps the internal name of a present or former group to its label, or else its public name. */
+  String displayName(String group) {
+    String name = publicName.apply(group);
+    return groups.containsKey(name) ? groups.get(name).displayName() : name;
   }
 
   /**

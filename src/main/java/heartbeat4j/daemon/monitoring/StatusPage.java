@@ -205,7 +205,7 @@ final class StatusPage {
     html.beginTable("Group", "State", "Node", "Age", "Resources");
     for (ResourceGroup group : groups) {
       GroupSummary cluster = group.cluster();
-      html.add("<tr><th scope=row>{}<td>", group.name());
+      html.add("<tr><th scope=row>{}<td>", group.displayName());
       html.addState(Tone.ofGroup(cluster.state()), cluster.state().text());
       html.add(
           "<td class=node>{}<td class=time>{}",

@@ -122,10 +122,11 @@ public final class ProgressReporter {
         onError.accept(
             "failed: group %1$s is %2$s; see: ha explain %1$s"
                 .formatted(
-                    pendingGroup.get().name(), describeState(status.get(), pendingGroup.get())));
+                    pendingGroup.get().displayName(),
+                    describeState(status.get(), pendingGroup.get())));
         return ExitCode.FAILURE;
       }
-      reason = waitReason(status.get(), pendingGroup);
+      reason = status.get().labels().applyTo(waitReason(status.get(), pendingGroup));
       if (now - remindAt >= 0) {
         printWithElapsedTime(now - startNanos, "waiting: " + reason);
         remindAt = now + REMINDER_INTERVAL.toNanos();
@@ -170,14 +171,14 @@ public final class ProgressReporter {
     for (GroupView group : status.groups()) {
       String state = describeState(status, group);
       if (!state.equals(printedStates.put(group.name(), state))) {
-        lines.add(group.name() + ": " + state);
+        lines.add(group.displayName() + ": " + state);
       }
     }
     Iterator<String> untimed = status.condition().untimedWaits().iterator();
     for (String wait : status.condition().waits()) {
       // A changed countdown is not a new step.
       if (printedStates.put(" " + (untimed.hasNext() ? untimed.next() : wait), "") == null) {
-        lines.add(wait);
+        lines.add(status.labels().applyTo(wait));
       }
     }
     lines.forEach(line -> printWithElapsedTime(nanos, line));

@@ -36,7 +36,8 @@ public final class WaitReasons {
     }
     String first = reasons.stream().limit(REASONS_MAX).collect(Collectors.joining("; "));
     int more = reasons.size() - REASONS_MAX;
-    return Optional.of(more > 0 ? first + "; and " + more + " more" : first);
+    return Optional.of(more > 0 ? first + "; and " + more + " more" : first)
+        .map(status.labels()::applyTo);
   }
 
   /** The start or stop of this group that is in progress on any node. */
@@ -58,7 +59,8 @@ public final class WaitReasons {
     return status
         .findGroup(name)
         .filter(group -> isStartingElsewhere(status, group, target))
-        .flatMap(group -> describeActivity(status, group));
+        .flatMap(group -> describeActivity(status, group))
+        .map(status.labels()::applyTo);
   }
 
   private static boolean isStartingElsewhere(StatusDocument status, GroupView group, String node) {

@@ -1,8 +1,11 @@
 package heartbeat4j.tools.history;
 
+import heartbeat4j.config.ConfigResult;
+import heartbeat4j.daemon.config.ConfigReader;
 import heartbeat4j.daemon.control.ControlClient;
 import heartbeat4j.daemon.control.RuntimePaths;
 import heartbeat4j.daemon.history.HistoryReport;
+import heartbeat4j.protocol.model.resource.GroupLabels;
 import heartbeat4j.tools.common.CompletionPlaceholders;
 import heartbeat4j.tools.common.ExitCode;
 import heartbeat4j.tools.common.OperatorRequest;
@@ -89,7 +92,7 @@ public final class HistoryCommand implements Callable<Integer> {
               ControlClient.endpointAt(paths.controlSocket()), seconds + MARGIN_SECONDS);
     } catch (IOException e) {
       daemonError = Optional.of(String.valueOf(e.getMessage()));
-      report = HistoryQuery.readFiles(paths.state());
+      report = HistoryQuery.readFiles(paths.state()).withLabels(readLabels(paths));
     }
     report = (name == null ? report : filterByNodeOrGroup(report, name)).since(from);
     if (json) {
@@ -101,6 +104,13 @@ public final class HistoryCommand implements Callable<Integer> {
     out.println(lines.isEmpty() ? "No events." : String.join("\n", lines));
     HistoryView.missingEventWarnings(report).forEach(out::println);
     daemonError.ifPresent(reason -> out.println("Missing: all other nodes: " + reason));
+  }
+
+  private static GroupLabels readLabels(RuntimePaths paths) {
+    return ConfigReader.read(paths.configuration(), Optional.empty())
+            instanceof ConfigResult.Accepted accepted
+        ? accepted.configuration().labels()
+        : GroupLabels.NONE;
   }
 
   /** A node takes precedence over a resource of the same name. */

@@ -5,6 +5,7 @@ import heartbeat4j.daemon.history.Failover;
 import heartbeat4j.daemon.history.HistoryEvent;
 import heartbeat4j.daemon.history.HistoryReport;
 import heartbeat4j.daemon.history.TimedEvent;
+import heartbeat4j.protocol.model.resource.GroupLabels;
 import java.io.IOException;
 import java.io.Writer;
 import java.time.Instant;
@@ -13,9 +14,11 @@ import java.util.Map;
 /** The history as one line of JSON; keys without a value are omitted. */
 final class HistoryJson {
   private final JsonWriter json;
+  private final GroupLabels labels;
 
-  private HistoryJson(Writer out) {
-    json = new JsonWriter(out);
+  private HistoryJson(Writer out, GroupLabels labels) {
+    this.labels = labels;
+    this.json = new JsonWriter(out);
   }
 
   /**
@@ -24,7 +27,7 @@ final class HistoryJson {
    * @param fromDaemon false if it was read from the local files, and so lacks all peers
    */
   static void write(HistoryReport report, boolean fromDaemon, Writer out) throws IOException {
-    new HistoryJson(out).writeReport(report, fromDaemon);
+    new HistoryJson(out, report.labels()).writeReport(report, fromDaemon);
   }
 
   private void writeReport(HistoryReport report, boolean fromDaemon) throws IOException {
@@ -57,7 +60,7 @@ final class HistoryJson {
     writeIfNotEmpty("node", timed.node());
     writeIfNotEmpty("kind", event.kind().code());
     writeIfNotEmpty("peer", event.peer());
-    writeIfNotEmpty("group", event.group());
+    writeGroup(event.group());
     writeIfNotEmpty("resource", event.resource());
     writeIfNotEmpty("subject", event.subject());
     writeIfNotEmpty("outcome", event.outcome());
@@ -72,7 +75,7 @@ final class HistoryJson {
   private void writeFailover(Failover failover) throws IOException {
     json.beginObject();
     writeIfNotEmpty("time", Instant.ofEpochMilli(failover.startMillis()).toString());
-    writeIfNotEmpty("group", failover.group());
+    writeGroup(failover.group());
     writeIfNotEmpty("from", failover.from());
     writeIfNotEmpty("to", failover.to());
     writeIfNotEmpty("reason", failover.reason());
@@ -89,6 +92,11 @@ final class HistoryJson {
       json.endObject();
     }
     json.endArray().endObject();
+  }
+
+  private void writeGroup(String group) throws IOException {
+    writeIfNotEmpty("group", group);
+    writeIfNotEmpty("label", labels.labelOf(group).orElse(""));
   }
 
   private void writeIfNotEmpty(String name, String value) throws IOException {

@@ -46,7 +46,7 @@ public final class HistoryQuery {
           (age, before) ->
               String.join("", send(daemon, new ControlRequest.History(node, age, before))));
     }
-    return collector.buildReport();
+    return collector.buildReport().withLabels(index.labels());
   }
 
   private static List<String> send(DaemonEndpoint daemon, ControlRequest request)

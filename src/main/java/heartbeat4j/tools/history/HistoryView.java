@@ -2,8 +2,10 @@ package heartbeat4j.tools.history;
 
 import heartbeat4j.daemon.history.EventKind;
 import heartbeat4j.daemon.history.Failover;
+import heartbeat4j.daemon.history.HistoryEvent;
 import heartbeat4j.daemon.history.HistoryReport;
 import heartbeat4j.daemon.history.TimedEvent;
+import heartbeat4j.protocol.model.resource.GroupLabels;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -41,13 +43,20 @@ public final class HistoryView {
           TIME.format(Instant.ofEpochMilli(event.millis()).atZone(zone))
               + ("  " + event.node() + " ".repeat(width - event.node().length()))
               + (" ".repeat(Math.max(1, 11 - offset.length())) + offset)
-              + ("  " + event.event().describe()));
+              + ("  " + describe(event.event(), report.labels())));
       Failover ended = endings.remove(event);
       if (ended != null) {
-        lines.add("  => " + summarizeFailover(ended));
+        lines.add("  => " + summarizeFailover(ended, report.labels()));
       }
     }
     return lines;
+  }
+
+  private static String describe(HistoryEvent event, GroupLabels labels) {
+    return event
+        .withGroup(labels.displayName(event.group()))
+        .withDetail(labels.applyTo(event.detail()))
+        .describe();
   }
 
   private static List<TimedEvent> eventsWithOutageStarts(HistoryReport report) {
@@ -64,7 +73,8 @@ public final class HistoryView {
   }
 
   /** One line with the group, the nodes, the result and the duration of each stage. */
-  public static String summarizeFailover(Failover failover) {
+  public static String summarizeFailover(Failover failover, GroupLabels labels) {
+    String group = labels.displayName(failover.group());
     String result =
         switch (failover.result()) {
           case OK -> "took " + failover.durationMillis() + " ms";
@@ -77,8 +87,8 @@ public final class HistoryView {
             .collect(Collectors.joining(", "));
     String what =
         failover.from().isEmpty()
-            ? "start of " + failover.group() + " on "
-            : "takeover of " + failover.group() + " from " + failover.from() + " to ";
+            ? "start of " + group + " on "
+            : "takeover of " + group + " from " + failover.from() + " to ";
     return what + failover.to() + " " + result + (stages.isEmpty() ? "" : " (" + stages + ")");
   }
 

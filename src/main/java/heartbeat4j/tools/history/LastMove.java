@@ -52,6 +52,6 @@ public final class LastMove {
     List<Failover> failovers =
         group.failovers().stream().filter(it -> it.steps().contains(move)).toList();
     List<TimedEvent> steps = failovers.isEmpty() ? List.of(move) : failovers.getFirst().steps();
-    return new HistoryReport(List.of(), List.of(), steps, failovers);
+    return new HistoryReport(List.of(), List.of(), steps, failovers, group.labels());
   }
 }

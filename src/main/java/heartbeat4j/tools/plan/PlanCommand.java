@@ -16,11 +16,13 @@ import heartbeat4j.daemon.control.Version;
 import heartbeat4j.daemon.control.plan.PlanInput;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.resource.GroupLabels;
 import heartbeat4j.protocol.ownership.ClusterSnapshot;
 import heartbeat4j.protocol.plan.Change;
 import heartbeat4j.protocol.plan.NoPlanException;
 import heartbeat4j.protocol.plan.Plan;
 import heartbeat4j.protocol.plan.Planner;
+import heartbeat4j.tools.admin.WaitReasons;
 import heartbeat4j.tools.common.CompletionPlaceholders;
 import heartbeat4j.tools.common.ExitCode;
 import heartbeat4j.tools.common.RequestFailure;
@@ -30,6 +32,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -95,6 +99,9 @@ public final class PlanCommand implements Callable<Integer> {
   private final List<Problem> problems = new ArrayList<>();
   private final List<String> needsRestart = new ArrayList<>();
 
+  /** The daemon's labels by group; proposed files override them for the groups that they have. */
+  private final SortedMap<String, String> labels = new TreeMap<>();
+
   @Override
   public Integer call() {
     DaemonEndpoint daemon =
@@ -106,6 +113,7 @@ public final class PlanCommand implements Callable<Integer> {
     if (!version.equals(new ControlResult.Answered(List.of(Version.text())))) {
       return reportVersionMismatch();
     }
+    WaitReasons.queryStatus(daemon).ifPresent(it -> labels.putAll(it.labels().byGroup()));
     return switch (daemon.send(new ControlRequest.Snapshot())) {
       case ControlResult.Answered(List<String> lines) ->
           PlanInput.fromJson(String.join("", lines))
@@ -170,6 +178,9 @@ public final class PlanCommand implements Callable<Integer> {
       return reportNoPlan("the node list changed, which is not simulated", INVALID);
     }
     needsRestart.addAll(input.startup().restartRequiredWarnings(changed));
+    changed.groups().forEach(it -> labels.remove(it.name().text()));
+    labels.values().removeAll(changed.labels().byGroup().values());
+    labels.putAll(changed.labels().byGroup());
     Policy policy = changed.policy();
     return simulateAndPrint(
         input.snapshot(),
@@ -183,17 +194,18 @@ public final class PlanCommand implements Callable<Integer> {
       plan =
           Planner.plan(snapshot, change, () -> System.nanoTime() - startNanos > TIMEOUT.toNanos());
     } catch (NoPlanException e) {
-      return reportNoPlan(e.getMessage(), ExitCode.FAILURE.number());
+      return reportNoPlan(
+          new GroupLabels(labels).applyTo(e.getMessage()), ExitCode.FAILURE.number());
     } catch (OutOfMemoryError _) {
       // The model is unreachable by now, and this JVM holds nothing else.
       return reportNoPlan("the cluster is too large to simulate", ExitCode.FAILURE.number());
     }
     PrintWriter out = spec.commandLine().getOut();
     if (json) {
-      out.println(PlanJson.formatPlan(plan, problems, needsRestart));
+      out.println(PlanJson.formatPlan(plan, new GroupLabels(labels), problems, needsRestart));
     } else {
       ProblemDigest.of(problems).forEach(out::println);
-      PlanView.lines(change, plan, needsRestart).forEach(out::println);
+      PlanView.lines(change, plan, new GroupLabels(labels), needsRestart).forEach(out::println);
     }
     out.flush();
     boolean unplaced = plan.groups().stream().anyMatch(it -> it.effect() == Plan.Effect.NOWHERE);

@@ -5,6 +5,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import heartbeat4j.config.diagnostics.Problem;
+import heartbeat4j.protocol.model.resource.GroupLabels;
 import heartbeat4j.protocol.plan.Plan;
 import java.util.List;
 import java.util.Locale;
@@ -14,10 +15,11 @@ import java.util.function.Function;
 final class PlanJson {
   private PlanJson() {}
 
-  static String formatPlan(Plan plan, List<Problem> problems, List<String> needsRestart) {
+  static String formatPlan(
+      Plan plan, GroupLabels labels, List<Problem> problems, List<String> needsRestart) {
     JsonObject json = commonFields(true, problems, needsRestart);
-    json.add("steps", toJsonArray(plan.steps(), PlanJson::stepToJson));
-    json.add("groups", toJsonArray(plan.groups(), PlanJson::outcomeToJson));
+    json.add("steps", toJsonArray(plan.steps(), it -> stepToJson(it, labels)));
+    json.add("groups", toJsonArray(plan.groups(), it -> outcomeToJson(it, labels)));
     json.add("assumptions", toJsonArray(plan.assumptions(), JsonPrimitive::new));
     return json.toString();
   }
@@ -37,7 +39,7 @@ final class PlanJson {
     return json;
   }
 
-  private static JsonObject stepToJson(Plan.Step step) {
+  private static JsonObject stepToJson(Plan.Step step, GroupLabels labels) {
     JsonObject json = new JsonObject();
     json.addProperty("node", step.node().text());
     switch (step) {
@@ -48,15 +50,17 @@ final class PlanJson {
       case Plan.Scripts scripts -> {
         json.addProperty("action", scripts.verb().word());
         json.addProperty("group", scripts.group().text());
+        labels.labelOf(scripts.group().text()).ifPresent(it -> json.addProperty("label", it));
         json.add("resources", toJsonArray(scripts.resources(), it -> new JsonPrimitive(it.text())));
       }
     }
     return json;
   }
 
-  private static JsonObject outcomeToJson(Plan.Outcome outcome) {
+  private static JsonObject outcomeToJson(Plan.Outcome outcome, GroupLabels labels) {
     JsonObject json = new JsonObject();
     json.addProperty("name", outcome.group().text());
+    labels.labelOf(outcome.group().text()).ifPresent(it -> json.addProperty("label", it));
     json.addProperty("effect", outcome.effect().name().toLowerCase(Locale.ROOT));
     outcome.from().ifPresent(it -> json.addProperty("from", it.text()));
     outcome.to().ifPresent(it -> json.addProperty("to", it.text()));

@@ -1,6 +1,7 @@
 package heartbeat4j.tools.plan;
 
 import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.resource.GroupLabels;
 import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.model.resource.Verb;
 import heartbeat4j.protocol.plan.Change;
@@ -17,7 +18,8 @@ import java.util.stream.Stream;
 final class PlanView {
   private PlanView() {}
 
-  static List<String> lines(Change change, Plan plan, List<String> needsRestart) {
+  static List<String> lines(
+      Change change, Plan plan, GroupLabels labels, List<String> needsRestart) {
     List<String> lines = new ArrayList<>();
     lines.add(describeChange(change) + ": " + summarizeEffects(plan) + ".");
     addSection(
@@ -35,12 +37,12 @@ final class PlanView {
                     it.effect() != Effect.STAYS
                         || !it.reason().isEmpty()
                         || it.alternative().isPresent())
-            .flatMap(PlanView::describeOutcome)
+            .flatMap(it -> describeOutcome(it, labels))
             .toList());
     addSection(lines, "Needs a restart", needsRestart);
     addSection(lines, "Assumptions", plan.assumptions());
     // Names come from configuration files, and must not control the terminal.
-    return lines.stream().map(it -> it.replaceAll("\\p{Cc}", "?")).toList();
+    return lines.stream().map(labels::applyTo).map(it -> it.replaceAll("\\p{Cc}", "?")).toList();
   }
 
   private static String describeChange(Change change) {
@@ -86,7 +88,7 @@ final class PlanView {
     };
   }
 
-  private static Stream<String> describeOutcome(Outcome outcome) {
+  private static Stream<String> describeOutcome(Outcome outcome, GroupLabels labels) {
     String from = outcome.from().map(NodeName::text).orElse("");
     String to = outcome.to().map(NodeName::text).orElse("");
     String effect =
@@ -100,7 +102,7 @@ final class PlanView {
         };
     String reason = outcome.reason().isEmpty() ? "" : ": " + outcome.reason();
     return Stream.concat(
-        Stream.of(outcome.group() + " " + effect + reason),
+        Stream.of(labels.displayName(outcome.group().text()) + " " + effect + reason),
         outcome
             .alternative()
             .map("  After a manual move it stays on %1$s; run ha plan there."::formatted)

@@ -26,7 +26,7 @@ record ExplainView(StatusDocument document, List<String> scriptErrors) {
   /** The names of all groups and nodes. */
   List<String> groupAndNodeNames() {
     return Stream.concat(
-            document.groups().stream().map(GroupView::name),
+            document.groups().stream().map(GroupView::displayName),
             document.nodes().stream().map(Node::name))
         .toList();
   }
@@ -37,14 +37,15 @@ record ExplainView(StatusDocument document, List<String> scriptErrors) {
         document.groups().isEmpty()
             ? document.nodes().stream().map(this::explainNode)
             : document.groups().stream().map(this::explainGroup);
-    return Optional.of(String.join("\n\n", parts.toList()));
+    return Optional.of(String.join("\n\n", parts.toList())).map(document.labels()::applyTo);
   }
 
   /** Explains one group or node; empty if the name is unknown. */
   Optional<String> explain(String name) {
     return findGroup(name)
         .map(this::explainGroup)
-        .or(() -> document.findNode(name).map(this::explainNode));
+        .or(() -> document.findNode(name).map(this::explainNode))
+        .map(document.labels()::applyTo);
   }
 
   /** A node takes precedence over a group that matches only by a script or another spelling. */

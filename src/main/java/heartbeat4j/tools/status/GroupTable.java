@@ -1,6 +1,8 @@
 package heartbeat4j.tools.status;
 
 import heartbeat4j.daemon.control.status.AgeFormat;
+import heartbeat4j.protocol.model.resource.AddressArgument;
+import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.model.status.StatusDocument.GroupView;
 import heartbeat4j.protocol.model.status.StatusDocument.ResourceView;
 import java.util.ArrayList;
@@ -21,7 +23,7 @@ final class GroupTable {
       rows.add(
           new ArrayList<>(
               Cell.row(
-                  it.name(),
+                  it.displayName(),
                   it.cluster().state(),
                   nodes.isEmpty() ? "-" : String.join(",", nodes),
                   formatAge(it.ageMillis()),
@@ -40,7 +42,7 @@ final class GroupTable {
 
   /**
    * Drops the arguments, then the last resources, until the list fits. The arguments of the first
-   * resource are in the group's name.
+   * resource are in the group's name, unless it has a label.
    */
   private static String formatResources(GroupView group, int width) {
     List<String> texts =
@@ -48,8 +50,14 @@ final class GroupTable {
     if (texts.isEmpty()) {
       return "-";
     }
-    List<String> scripts = group.resources().stream().map(ResourceView::script).toList();
-    texts.set(0, scripts.getFirst());
+    List<String> scripts =
+        new ArrayList<>(group.resources().stream().map(ResourceView::script).toList());
+    if (group.label().isEmpty()) {
+      texts.set(0, scripts.getFirst());
+    } else {
+      AddressArgument.of(Resource.parse(texts.getFirst()))
+          .ifPresent(it -> scripts.set(0, it.address()));
+    }
     String list = String.join(" ", texts);
     for (int shown = scripts.size(); list.length() > width && shown > 0; shown--) {
       int omitted = scripts.size() - shown;

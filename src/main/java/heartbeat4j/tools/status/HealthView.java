@@ -1,5 +1,6 @@
 package heartbeat4j.tools.status;
 
+import heartbeat4j.protocol.model.resource.GroupLabels;
 import heartbeat4j.protocol.model.status.GroupStatus;
 import heartbeat4j.protocol.model.status.HealthCheckStatus;
 import heartbeat4j.protocol.model.status.NotifyStatus;
@@ -21,13 +22,14 @@ final class HealthView {
       for (StatusDocument.ResourceView resource : group.resources()) {
         resource
             .describeMonitor()
-            .ifPresent(it -> rows.add(Cell.row(resource.text(), it, group.name())));
+            .ifPresent(it -> rows.add(Cell.row(resource.text(), it, group.displayName())));
       }
     }
     return rows;
   }
 
   static List<List<Cell>> healthCheckRows(StatusDocument document) {
+    GroupLabels labels = document.labels();
     List<List<Cell>> rows = new ArrayList<>();
     rows.add(
         Cell.row("CHECK", "STATE", "SINCE", "NEXT CHECK", "ON FAILURE", "GROUPS", "LAST RESULT"));
@@ -39,7 +41,9 @@ final class HealthView {
               formatAgo(check.sinceMillis(), "-"),
               formatNextCheck(check.nextMillis()),
               failureEffect(check),
-              check.groups().isEmpty() ? "all" : String.join(", ", check.groups()),
+              check.groups().isEmpty()
+                  ? "all"
+                  : String.join(", ", check.groups().stream().map(labels::displayName).toList()),
               check.describeLastResult()));
     }
     return rows;
@@ -63,12 +67,13 @@ final class HealthView {
   }
 
   static List<List<Cell>> notifyCommandRows(StatusDocument document) {
+    GroupLabels labels = document.labels();
     List<List<Cell>> rows = new ArrayList<>();
     rows.add(Cell.row("GROUP", "NOTIFIED", "ENDED", "COMMAND", "RESULT"));
     for (NotifyStatus status : document.notified()) {
       rows.add(
           Cell.row(
-              status.group(),
+              labels.displayName(status.group()),
               status.role(),
               formatAgo(status.endedMillis(), GroupStatus.RUNNING),
               status.command(),

@@ -45,7 +45,7 @@ record ObserverView(StatusDocument document, StatusDocument.Observed observed, b
       String wanted = observed.wanted().get(group.name());
       rows.add(
           Cell.row(
-              group.name(),
+              group.displayName(),
               describeAnnouncedOwners(group),
               group.preferred(),
               wanted == null ? "wait" : "run it on " + wanted,

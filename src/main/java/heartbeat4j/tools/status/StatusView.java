@@ -30,7 +30,7 @@ public record StatusView(StatusDocument document, boolean coloured) {
     lines.add("");
     List<String> notes = new ArrayList<>(SettingsView.lines(document));
     notes.addAll(document.transitionAndRestartNotes());
-    notes.forEach(line -> lines.add(colourize(YELLOW, line)));
+    notes.forEach(line -> lines.add(colourize(YELLOW, document.labels().applyTo(line))));
     if (!notes.isEmpty()) {
       lines.add("");
     }
@@ -74,7 +74,9 @@ public record StatusView(StatusDocument document, boolean coloured) {
       lines.add(colourize(YELLOW, condition.detail()));
       lines.add("");
     }
-    condition.waits().forEach(wait -> lines.add(colourize(YELLOW, wait)));
+    condition
+        .waits()
+        .forEach(wait -> lines.add(colourize(YELLOW, document.labels().applyTo(wait))));
     if (!condition.waits().isEmpty()) {
       lines.add("");
     }
@@ -159,7 +161,7 @@ public record StatusView(StatusDocument document, boolean coloured) {
       List<String> owners = group.cluster().owners();
       rows.add(
           Cell.row(
-              group.name(),
+              group.displayName(),
               group.state(),
               owners.isEmpty() ? Cell.NOBODY : String.join(", ", owners),
               group.preferred(),

@@ -18,9 +18,11 @@ import java.util.regex.Pattern;
 public record GroupLabels(SortedMap<String, String> byGroup) {
   public static final GroupLabels NONE = new GroupLabels(new TreeMap<>());
 
-  /** A name or a list of names that follows the word "group" or "groups". */
+  /** The names after the word "group" or "groups", and a list of names in brackets. */
   private static final Pattern GROUP_MENTION =
-      Pattern.compile("(?<=\\b[Gg]roup )\\S+|(?<=\\b[Gg]roups )(?:\\S+, |\\S+ and )*+\\S+");
+      Pattern.compile(
+          "(?<=\\b[Gg]roup )\\S+|(?<=\\b[Gg]roups )(?:\\S+, |\\S+ and )*+\\S+"
+              + "|\\[[^\\[\\]]*+]");
 
   /** A word without the brackets and punctuation around it. */
   private static final Pattern WORD = Pattern.compile("[^\\s\\[(](?:\\S*[^\\s\\]),;:.])?");
