@@ -47,7 +47,12 @@ class MonitorIT {
     String statusText = cluster.primary.command("ha", "status", "--verbose").text();
     assertEquals(true, statusText.contains("Svc::p"), statusText);
 
-    cluster.primary.command("ha", "clear", Cluster.FLOATING + "/24/eth0").mustSucceed();
+    var cleared = cluster.secondary.command("ha", "clear", Cluster.FLOATING + "/24/eth0");
+
+    cleared.mustSucceed();
+    assertEquals(
+        List.of("primary: cleared the failed checks of Svc", "secondary: nothing to clear"),
+        cleared.text().lines().toList());
 
     cluster.awaitOwner("p", cluster.primary);
     cluster.awaitRscStatus("local", "local");

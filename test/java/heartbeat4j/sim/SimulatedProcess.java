@@ -524,7 +524,7 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
   @Override
   public void replyToOperator(RequestId request, boolean accepted, String text) {
     machine.openRequests.remove(request.number());
-    world.trace(machine.name(), "reply " + accepted + " " + text);
+    text.lines().forEach(line -> world.trace(machine.name(), "reply " + accepted + " " + line));
   }
 
   @Override

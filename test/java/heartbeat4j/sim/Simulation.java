@@ -77,6 +77,7 @@ final class Simulation {
   private final FenceCommandChaos fenceCommands;
   private final StateDirectoryChaos stateDirectories;
   private final WatchdogChaos watchdogs;
+  private final ClearChaos clears;
   private final Optional<DelayChaos> delays;
   private final Timing timing;
   private final Consumer<String> transcript;
@@ -118,6 +119,7 @@ final class Simulation {
     this.fenceCommands = new FenceCommandChaos(world, seed);
     this.stateDirectories = new StateDirectoryChaos(world, seed, chaos::start);
     this.watchdogs = new WatchdogChaos(world, seed);
+    this.clears = new ClearChaos(world, seed);
     this.delays =
         Optional.of(new DelayChaos(world, seed, chaos)).filter(_ -> DelayChaos.appliesTo(seed));
     installFencing();
@@ -292,6 +294,7 @@ final class Simulation {
       fenceCommands.begin();
       stateDirectories.begin();
       watchdogs.begin();
+      clears.begin();
     }
     delays.ifPresent(DelayChaos::begin);
     adminChaos.ifPresent(it -> it.begin(hostChaos.orElseThrow()));
@@ -490,6 +493,7 @@ final class Simulation {
     fenceCommands.heal();
     stateDirectories.heal();
     watchdogs.heal();
+    clears.heal();
     delays.ifPresent(DelayChaos::heal);
     tiebreakChaos.heal();
     healthChaos.heal();

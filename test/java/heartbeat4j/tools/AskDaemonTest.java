@@ -55,7 +55,7 @@ class AskDaemonTest extends LauncherLayout {
         "ha move web bob --until 8h, 0, ``, move web bob 28800",
         "ha move --reason=disk web bob, 0, ``, move web bob 0 disk",
         "ha move web bob --until soon, 2, invalid duration,",
-        "ha clear web, 0, ``, clear web",
+        "ha clear web, 0, under way, clear web",
         "ha fence bob, 2, kills all its services,",
         "ha fence bob --yes, 0, under way, fence bob yes",
         "ha fence-confirm bob, 0, ``, fence-confirm bob"

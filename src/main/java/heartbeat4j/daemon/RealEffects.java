@@ -387,7 +387,8 @@ final class RealEffects implements Effects {
   public void replyToOperator(RequestId request, boolean accepted, String text) {
     Consumer<ControlAnswer> callback = pendingReplies.remove(request);
     if (callback != null) {
-      callback.accept(accepted ? ControlAnswer.Ok.of(text) : new ControlAnswer.Refused(text));
+      callback.accept(
+          accepted ? new ControlAnswer.Ok(text.lines().toList()) : new ControlAnswer.Refused(text));
     }
   }
 

@@ -61,6 +61,8 @@ class MessageCodecTest {
         new Body.Status("up", OptionalLong.empty(), false, CLAIM, OWNERSHIP_REPORT)
             .withAddresses(new AddressReport(OptionalInt.of(3), true)),
         new Body.Status("active", OptionalLong.of(6000), true, Optional.empty(), OWNERSHIP_REPORT),
+        new Body.ClearRequest(17, new GroupName("web")),
+        new Body.ClearAnswer(17, "nothing to clear"),
         new Body.MoveRequest(
             new GroupName("10.0.0.1"), BOB, Duration.ofSeconds(90), "a new kernel"),
         new Body.Ack(0x1f),

@@ -95,10 +95,15 @@ public sealed interface ControlRequest {
     }
   }
 
-  /** Clear the group's recorded failures on this node. */
+  /** Clear the group's recorded failures on all nodes. */
   record Clear(String group) implements ControlRequest {
     public Clear {
       check(isSingleArgument(group), "group \"%s\"", group);
+    }
+
+    @Override
+    public Duration completionTime() {
+      return ControlRequest.super.completionTime().plus(Event.OperatorCommand.Clear.ANSWER_TIMEOUT);
     }
   }
 

@@ -235,6 +235,8 @@ public final class LegacyPeerAdapter extends ForwardingOwnership {
           Body.ReplyNodes _,
           Body.ClientQuery _,
           Body.ClientAnswer _,
+          Body.ClearRequest _,
+          Body.ClearAnswer _,
           Body.MoveRequest _,
           Body.Custom _,
           Body.Unreadable _ -> {}

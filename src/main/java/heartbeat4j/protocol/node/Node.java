@@ -103,6 +103,7 @@ public final class Node implements ClusterView {
   private final HeartbeatBuilder heartbeatBuilder;
   private final HeartbeatSender heartbeatSender;
   private final ScriptMessages scriptMessages;
+  private final ClusterClear clusterClear;
   private final OperatorRequests operatorRequests;
   private final ReportCompactor compactor;
   private final RoleNotifier roleNotifier;
@@ -191,6 +192,7 @@ public final class Node implements ClusterView {
     this.assessment = new ClusterAssessment(policy, membership, pingMonitor, ownership, context);
     this.heartbeatSender = newHeartbeatSender(now);
     this.scriptMessages = newScriptMessages();
+    this.clusterClear = new ClusterClear(membership, resources, transmitter, outbox);
     this.operatorRequests = newOperatorRequests();
     this.predictor = new TakeoverPredictor(membership, outbox);
     this.roleNotifier = new RoleNotifier(policy, resources, condition.checks(), outbox);
@@ -202,7 +204,7 @@ public final class Node implements ClusterView {
   }
 
   private OperatorRequests newOperatorRequests() {
-    return new OperatorRequests(ownership, /* fencing= */ ownership, context, ipfail);
+    return new OperatorRequests(ownership, /* fencing= */ ownership, context, ipfail, clusterClear);
   }
 
   private LocalCondition newLocalCondition(Moment now) {
@@ -396,6 +398,7 @@ public final class Node implements ClusterView {
     ownership.evaluate(mayJoin());
     roleNotifier.notifyChanges(ownership.isLeaving() && !ownership.phase().isRejoining());
     plannedRestart.evaluate(now);
+    clusterClear.replyIfDue(now, ownership.areHeartbeatsSuspended());
     if (!outbox.isProcessEnding()) {
       ipfail.evaluate(now);
     }
@@ -545,6 +548,8 @@ public final class Node implements ClusterView {
         forwardToOwnership(peer, message, Acknowledgement.NONE);
       }
       case Body.CannotRetransmit(long sequence, _) -> peer.receiveWindow().stopRequesting(sequence);
+      case Body.ClearRequest request -> clusterClear.onRequest(policy, peer, request);
+      case Body.ClearAnswer answer -> clusterClear.onAnswer(peer, answer);
       case Body.RequestNodes _ -> transmitter.sendTo(peer, roster.nodeListReply());
       case Body.ClientQuery query ->
           transmitter.sendTo(peer, ipfail.answerClientQuery(query, clients));
@@ -638,6 +643,7 @@ public final class Node implements ClusterView {
     next = Moment.earlier(next, pingMonitor.wakeAt(stallDetector));
     next = Moment.earlier(next, ipfail.wakeAt());
     next = Moment.earlier(next, plannedRestart.wakeAt());
+    next = Moment.earlier(next, clusterClear.wakeAt());
     next = Moment.earlier(next, commonSilence.wakeAt());
     next = Moment.earlier(next, condition.admin().wakeAt());
     next = Moment.earlier(next, condition.memberChange().wakeAt());
@@ -681,6 +687,7 @@ public final class Node implements ClusterView {
     awaitedPeers.continueFrom(previous.awaitedPeers);
     resources.continueFrom(previous.resources);
     assessment.continueFrom(previous.assessment);
+    clusterClear.continueFrom(previous.clusterClear);
     roleNotifier.continueFrom(previous.roleNotifier);
     condition.tiebreaker().continueFrom(previous.condition.tiebreaker());
     condition.selfFence().continueFrom(previous.condition.selfFence());

@@ -17,7 +17,6 @@ import heartbeat4j.protocol.ownership.FenceSource;
 import heartbeat4j.protocol.ownership.MoveCommands;
 import heartbeat4j.protocol.ownership.RuleContext;
 import heartbeat4j.protocol.placement.MoveReason;
-import heartbeat4j.protocol.resources.ResourceTable;
 import heartbeat4j.protocol.resources.admin.AdminCommands;
 import heartbeat4j.protocol.resources.admin.AdminCommands.Answer;
 import heartbeat4j.protocol.resources.admin.Administration;
@@ -31,7 +30,7 @@ import java.util.function.Function;
 record OperatorRequests(
     MoveCommands ownership,
     FenceSource fencing,
-    ResourceTable resources,
+    ClusterClear clusterClear,
     ConfigConsistency consistency,
     Administration admin,
     MemberChange members,
@@ -39,11 +38,15 @@ record OperatorRequests(
     Outbox outbox) {
 
   OperatorRequests(
-      MoveCommands ownership, FenceSource fencing, RuleContext context, Ipfail ipfail) {
+      MoveCommands ownership,
+      FenceSource fencing,
+      RuleContext context,
+      Ipfail ipfail,
+      ClusterClear clusterClear) {
     this(
         ownership,
         fencing,
-        context.resources(),
+        clusterClear,
         context.consistency(),
         context.condition().admin(),
         context.condition().memberChange(),
@@ -63,11 +66,15 @@ record OperatorRequests(
                 /* accepted= */ false,
                 "no group can start elsewhere while the cluster settings"
                     + " change; see ha status")
-            : dispatch(now, policy, operatorCommand);
-    outbox.add(new Action.Reply(request, answer.accepted(), answer.text()));
+            : dispatch(now, policy, request, operatorCommand);
+    boolean awaitsPeers = operatorCommand instanceof OperatorCommand.Clear && answer.accepted();
+    if (!awaitsPeers) {
+      outbox.add(new Action.Reply(request, answer.accepted(), answer.text()));
+    }
   }
 
-  private Answer dispatch(Moment now, Policy policy, OperatorCommand operatorCommand) {
+  private Answer dispatch(
+      Moment now, Policy policy, RequestId request, OperatorCommand operatorCommand) {
     return switch (operatorCommand) {
       case OperatorCommand.Standby(Holdings scope) ->
           answerAndOverrideIpfail(
@@ -81,7 +88,13 @@ record OperatorRequests(
                   name,
                   it -> ownership.move(new OperatorCommand.Move(it, to, left, reason))));
       case OperatorCommand.Clear(GroupName name) ->
-          toAnswer(runOnMatchingGroup(policy, name, resources::clearFailures));
+          toAnswer(
+              runOnMatchingGroup(
+                  policy,
+                  name,
+                  it ->
+                      clusterClear.begin(
+                          now, policy, request, it, ownership.areHeartbeatsSuspended())));
       case OperatorCommand.ConfirmFence(NodeName node) ->
           members.awaitsRemovedNode(node)
               ? toAnswer(members.confirmRemovedNodeOff(node))

@@ -135,6 +135,8 @@ final class TwoNodes extends ForwardingOwnership {
           Body.ShutdownDone _,
           Body.ClientQuery _,
           Body.ClientAnswer _,
+          Body.ClearRequest _,
+          Body.ClearAnswer _,
           Body.Custom _,
           Body.Unreadable _ ->
           false;

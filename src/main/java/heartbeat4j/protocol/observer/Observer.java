@@ -208,6 +208,8 @@ public final class Observer {
           Body.GroupRequestAnswer _,
           Body.ClientQuery _,
           Body.ClientAnswer _,
+          Body.ClearRequest _,
+          Body.ClearAnswer _,
           Body.Custom _,
           Body.Unreadable _ -> {}
     }

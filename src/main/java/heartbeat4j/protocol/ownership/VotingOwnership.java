@@ -277,6 +277,8 @@ public final class VotingOwnership implements OwnershipProtocol {
           Body.GroupRequestAnswer _,
           Body.ClientQuery _,
           Body.ClientAnswer _,
+          Body.ClearRequest _,
+          Body.ClearAnswer _,
           Body.Custom _,
           Body.Unreadable _ -> {}
     }

@@ -356,6 +356,10 @@ final class MonitoredService {
 
   // ---- derived state ----
 
+  boolean hasRecordedFailures() {
+    return !healthy || down || restarts > 0;
+  }
+
   /** Whether the resource has failed with no restart left, so that the group should move. */
   boolean isUnhealthy() {
     return !healthy && areRestartsExhausted();

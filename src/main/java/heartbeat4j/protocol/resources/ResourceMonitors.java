@@ -224,6 +224,13 @@ final class ResourceMonitors {
     return resetByMaintenance && awaitsConfirmation();
   }
 
+  List<Resource> resourcesWithFailures() {
+    return services.stream()
+        .filter(MonitoredService::hasRecordedFailures)
+        .map(MonitoredService::resource)
+        .toList();
+  }
+
   void clearFailures(String reason) {
     services.forEach(MonitoredService::clearFailures);
     unhealthy = false;

@@ -470,6 +470,23 @@ public final class ResourceTable implements LocalResources {
     findRunner(event.group()).ifPresent(runner -> runner.retryFailedStart(event.reason()));
   }
 
+  /** What {@link #clearFailures} would clear. It omits arguments, which may be passwords. */
+  public List<String> describeFailures(GroupName name) {
+    List<String> failures = new ArrayList<>();
+    for (Resource resource : regrouping.configuredResources(name)) {
+      if (records.hasAnyStartFailed(List.of(resource))) {
+        failures.add("the failed start of " + resource.script());
+      }
+      if (strayChecks.hasFoundAny(List.of(resource))) {
+        failures.add("the report of a stray " + resource.script());
+      }
+    }
+    findRunner(name).stream()
+        .flatMap(runner -> runner.monitors().resourcesWithFailures().stream())
+        .forEach(resource -> failures.add("the failed checks of " + resource.script()));
+    return failures;
+  }
+
   /** Clears a group's failures on this node; refused if there is no such group. */
   public CommandResult clearFailures(GroupName name) {
     findRunner(name).ifPresent(GroupRunner::clearFailures);

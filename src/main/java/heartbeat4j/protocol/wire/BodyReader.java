@@ -41,6 +41,11 @@ final class BodyReader {
           new Body.AskResources(map.requiredHoldings("rsc_hold"), readAskResourcesStep(map));
       case "hb_takeover" -> new Body.TakeoverRequest(map.requiredText("rsc_hold"));
       case "h4j_move" -> readMove(map);
+      case "h4j_clear" ->
+          new Body.ClearRequest(
+              map.requiredHex("request"), new GroupName(map.requiredNonEmptyText("group")));
+      case "h4j_cleared" ->
+          new Body.ClearAnswer(map.requiredHex("request"), map.requiredText("result"));
       case "shutdone" -> readShutdownDone(map);
       case "stonith" -> new Body.FenceReport(map.requiredText("node"), map.requiredText("result"));
       case "ip-request" -> new Body.GroupRequest(map.requiredText("ipaddr"));

@@ -35,6 +35,8 @@ final class BodyWriter {
       case Body.AskResources _ -> "ask_resources";
       case Body.TakeoverRequest _ -> "hb_takeover";
       case Body.MoveRequest _ -> "h4j_move";
+      case Body.ClearRequest _ -> "h4j_clear";
+      case Body.ClearAnswer _ -> "h4j_cleared";
       case Body.ShutdownDone _ -> "shutdone";
       case Body.FenceReport _ -> "stonith";
       case Body.GroupRequest _ -> "ip-request";
@@ -74,6 +76,8 @@ final class BodyWriter {
           Body.GroupRequestAnswer _,
           Body.ClientQuery _,
           Body.ClientAnswer _,
+          Body.ClearRequest _,
+          Body.ClearAnswer _,
           Body.Custom _,
           Body.Unreadable _ ->
           writer.addText("t", type).addDestination().writeBody(body);
@@ -101,6 +105,10 @@ final class BodyWriter {
               .addText("to", to.text())
               .addHex("millis", remaining.toMillis())
               .addText("reason", reason);
+      case Body.ClearRequest(long request, GroupName group) ->
+          addHex("request", request).addText("group", group.text());
+      case Body.ClearAnswer(long request, String result) ->
+          addHex("request", request).addText("result", result);
       case Body.ShutdownDone _ -> addText("st", "dead");
       case Body.FenceReport(String node, String result) ->
           addText("node", node).addText("result", result);

@@ -9,18 +9,18 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code ha clear}: clears a group's recorded failures on this node. */
+/** {@code ha clear}: clears a group's recorded failures on all nodes. */
 @Command(
     name = "clear",
     mixinStandardHelpOptions = true,
     description = {
-      "Clear a resource group's recorded failures on this node.",
-      "A pending start is retried immediately. Run this on the node where the group failed;"
-          + " other nodes are not affected."
+      "Clear a resource group's recorded failures on all nodes.",
+      "A pending start is retried immediately. Run this on any node; it prints what each node"
+          + " has cleared."
     },
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
-      " 0:the failures were cleared",
+      " 0:the failures were cleared on the nodes that answered",
       " 1:refused, or heartbeat is not running",
       " 2:invalid arguments",
       "12:the daemon did not respond within 5 s"

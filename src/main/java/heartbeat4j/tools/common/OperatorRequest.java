@@ -86,10 +86,10 @@ public sealed interface OperatorRequest {
         : new Invalid("expected a server and a weight from 0 to 65535");
   }
 
-  /** Clears a group's recorded failures on this node. */
+  /** Clears a group's recorded failures on all nodes. */
   static OperatorRequest clearFailures(String group) {
     return ControlRequest.isSingleArgument(group)
-        ? validWithoutOutput(new ControlRequest.Clear(group))
+        ? new Valid(new ControlRequest.Clear(group), true)
         : new Invalid("\"%s\" is not a group name".formatted(group));
   }
 

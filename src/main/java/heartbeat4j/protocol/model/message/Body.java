@@ -301,6 +301,16 @@ public sealed interface Body {
    */
   record MoveRequest(GroupName group, NodeName to, Duration left, String reason) implements Body {}
 
+  /**
+   * {@code h4j_clear}, from 4.4.0 on: an operator's request to clear a group's failures.
+   *
+   * @param request a number that the answers repeat
+   */
+  record ClearRequest(long request, GroupName group) implements Body {}
+
+  /** {@code h4j_cleared}: the answer, with a phrase for the operator that says what was cleared. */
+  record ClearAnswer(long request, String result) implements Body {}
+
   /** {@code shutdone}: the sender has released everything and is shutting down. */
   record ShutdownDone() implements Body {}
 
@@ -345,6 +355,8 @@ public sealed interface Body {
           AskResources _,
           TakeoverRequest _,
           MoveRequest _,
+          ClearRequest _,
+          ClearAnswer _,
           ShutdownDone _,
           FenceReport _,
           GroupRequest _,

@@ -237,8 +237,11 @@ public sealed interface Event {
     record Move(GroupName group, NodeName to, Duration left, String reason)
         implements OperatorCommand {}
 
-    /** Clear the group's recorded failures on this node. */
-    record Clear(GroupName group) implements OperatorCommand {}
+    /** Clear the group's recorded failures on all nodes. */
+    record Clear(GroupName group) implements OperatorCommand {
+      /** After this time, the reply names the peers that have not answered. */
+      public static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(2);
+    }
 
     /**
      * Switch a cluster-wide setting on or off.
