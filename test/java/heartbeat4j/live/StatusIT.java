@@ -71,10 +71,12 @@ class StatusIT {
 
   private static void assertFailedServiceIsReported(Lab lab, LabHost host) {
     host.setBehavior("p", "status", "exit", "3");
-    lab.await("the monitor fails", () -> json(host).toString().contains("monitor_failed"));
+    lab.await(
+        "the monitor fails",
+        () -> json(host).toString().contains("\"monitor_failed\",\"severity\":\"critical"));
 
-    assertTrue(screen(host, 6).contains("run ha clear " + WEB));
-    assertNagios(host, 2, "CRITICAL - a monitored resource of group " + WEB);
+    assertTrue(screen(host, 6).contains("ha clear " + WEB));
+    assertNagios(host, 2, "CRITICAL - Svc: not running on secondary; a monitor of group " + WEB);
     String explained = host.command("ha", "explain", "Svc::p").text();
     assertTrue(
         explained.contains("running: Svc::p is not running: exit code 3; no other node"),

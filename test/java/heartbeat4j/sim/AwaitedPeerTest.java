@@ -3,6 +3,7 @@ package heartbeat4j.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.protocol.model.status.GroupSummary;
 import heartbeat4j.protocol.model.status.MemberObstacle.Kind;
 import heartbeat4j.protocol.model.status.StatusProblem.Code;
 import java.util.List;
@@ -240,5 +241,27 @@ class AwaitedPeerTest extends AbstractEditedClusterTest {
     confirmAliceOff("bob");
 
     assertEquals(List.of("bob"), hosts(DISK));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"alice bob fence", "alice bob witness:carol"})
+  void groupThatWasLeftRunningIsShownWhileTheDaemonWaitsForAll(String file) {
+    start(file + " wait_for_all", DISK);
+    cluster.machines(parse(file)).forEach(Machine::crashDaemon);
+    List<Machine> returning =
+        cluster.machines(parse(file)).stream()
+            .filter(it -> !it.equals(cluster.machine("bob")))
+            .toList();
+
+    returning.forEach(Machine::start);
+    cluster.run(2);
+
+    assertEquals(List.of("alice"), hosts(DISK));
+    for (Machine machine : returning) {
+      GroupSummary shown = Verdicts.document(machine).orElseThrow().groups().getFirst().cluster();
+      assertEquals("running [alice]", shown.state() + " " + shown.nodes());
+      assertEquals(List.of("disk"), Verdicts.subjectsOf(machine, "group_unowned"));
+      assertEquals(List.of(), Verdicts.subjectsOf(machine, "group_not_running"));
+    }
   }
 }

@@ -1,6 +1,7 @@
 package heartbeat4j.sim;
 
 import heartbeat4j.protocol.model.policy.Monitor;
+import heartbeat4j.protocol.model.resource.FailureCause;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.resource.JobId;
@@ -482,7 +483,17 @@ final class SimulatedScripts {
     String failure = killed ? "no answer" : runs(slot) ? "HTTP 503" : "connection refused";
     String text = passes ? "HTTP 200" : failure;
     world.trace(machine.name(), "request " + slot.resource() + " " + text);
-    return new ScriptResult(passes ? 0 : 1, false, "", text);
+    ScriptResult result = new ScriptResult(passes ? 0 : 1, false, "", text);
+    return passes ? result : result.withCause(causeOfFailedCheck(slot, killed));
+  }
+
+  private FailureCause causeOfFailedCheck(ResourceSlot slot, boolean killed) {
+    if (killed) {
+      return new FailureCause(FailureCause.Kind.CHECK_TIMEOUT);
+    }
+    return runs(slot)
+        ? new FailureCause(FailureCause.Kind.HTTP, 503)
+        : new FailureCause(FailureCause.Kind.REFUSED);
   }
 
   private ScriptResult end(

@@ -44,6 +44,10 @@ final class Verdicts {
         List.of(Finding.Kind.TRANSITION, Finding.Kind.PARTIAL, Finding.Kind.RESTARTED)) {
       document.findings(kind).forEach(it -> lines.add("note: " + it.text()));
     }
+    for (Finding it : document.findings(Finding.Kind.UNANSWERED)) {
+      lines.add(
+          document.findGroup(it.subject()).orElseThrow().cluster().state() + ": " + it.text());
+    }
     return lines.stream();
   }
 

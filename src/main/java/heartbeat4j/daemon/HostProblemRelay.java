@@ -46,12 +46,7 @@ final class HostProblemRelay {
             components.vipManager().statusRows(engine),
             components.health().notifyStatuses());
     Optional<HostProblem> worst =
-        problems.stream()
-            .max(Comparator.comparing(StatusProblem::severity))
-            .map(
-                it ->
-                    new HostProblem(
-                        it.code().id(), it.severity() == StatusProblem.Severity.CRITICAL));
+        problems.stream().max(Comparator.comparing(StatusProblem::severity)).map(HostProblem::of);
     var result =
         new Event.HostExamined(
             worst, components.auxiliaryServices().takeoverCheck().groupsAtRisk());

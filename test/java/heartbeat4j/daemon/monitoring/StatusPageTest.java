@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.balancer.DirectorView;
 import heartbeat4j.daemon.control.status.StatusEditor;
+import heartbeat4j.daemon.control.status.StatusJson;
+import heartbeat4j.daemon.control.status.StatusSchema;
 import heartbeat4j.daemon.history.EventKind;
 import heartbeat4j.daemon.history.Failover;
 import heartbeat4j.daemon.history.HistoryEvent;
@@ -94,6 +96,27 @@ class StatusPageTest {
         "21:80 in",
         "2 groups from secondary failed",
         "The steps are those of 192.0.2.11.");
+  }
+
+  @Test
+  void pageNamesAPeersFailedServiceWithoutItsArguments() throws IOException {
+    cluster
+        .group("secondary", "Web::hunter")
+        .set(
+            "condition.findings",
+            """
+            [{kind:unanswered,subject:'Web::hunter',text:hunter},
+            {kind:failure,subject:'Web::hunter',text:hunter,failure:
+            {resource:Web,node:secondary,operation:monitor,cause:'HTTP 404',active:true}}]
+            """);
+
+    assertInOrder(
+        text("failing"),
+        "WARNING 3 of 3 nodes online, 1 of 2 groups started",
+        "Web: HTTP 404 on secondary",
+        "Next: repair Web on secondary, then run ha clear Web",
+        "Web failing secondary");
+    StatusSchema.assertValid(StatusJson.write(cluster.document()));
   }
 
   @Test

@@ -26,7 +26,7 @@ class FindingProblemsTest {
   @ParameterizedTest
   @EnumSource(
       mode = EnumSource.Mode.EXCLUDE,
-      names = {"TRANSITION", "PARTIAL", "RESTARTED", "OTHER"})
+      names = {"TRANSITION", "PARTIAL", "RESTARTED", "FAILURE", "UNANSWERED", "UNOWNED", "OTHER"})
   void findingYieldsOneProblemAndSchemaValidJson(Finding.Kind kind) {
     StatusDocument document = status.finding(kind.name(), "web").document();
 

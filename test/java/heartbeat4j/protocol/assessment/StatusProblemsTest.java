@@ -192,7 +192,7 @@ class StatusProblemsTest {
         StatusProblems.of(status.document()).list().getFirst().redacted(_ -> "db");
 
     assertFalse(problem.toString().contains("secret"), problem.toString());
-    assertEquals("group db has failed on this node", problem.text());
+    assertEquals("group db has failed to start", problem.text());
     assertEquals("fix the cause, then run ha clear db", problem.nextStep());
   }
 }

@@ -101,7 +101,7 @@ class ResourceRecordsTest {
   @Test
   void removedResourceIsForgottenOnlyOnceItHasStopped() {
     finish(WEB, Verb.START, 0);
-    records.setStartFailed(DISK, true);
+    records.recordStartOutcome(DISK, new ScriptResult(1, false, "", ""));
 
     records.setLines(List.of(), Fixture.LIMITS);
     assertTrue(records.of(DISK).isUsedBy(WEB.name()));

@@ -3,6 +3,7 @@ package heartbeat4j.protocol.wire;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import heartbeat4j.protocol.model.message.ServiceReport;
+import heartbeat4j.protocol.model.resource.FailureCause;
 import heartbeat4j.protocol.model.resource.Verb;
 import heartbeat4j.protocol.model.status.GroupCondition;
 import heartbeat4j.protocol.model.status.HostProblem;
@@ -10,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -22,8 +24,12 @@ class ServiceFieldsTest {
     return fields;
   }
 
+  private static final ServiceReport.Failure HTTP_404 =
+      new ServiceReport.Failure(3, 1, new FailureCause(FailureCause.Kind.HTTP, 404));
+
   private static ServiceReport report(List<GroupCondition> groups) {
-    return new ServiceReport("lines", "checks", groups, List.of(), Optional.empty());
+    return new ServiceReport(
+        "lines", "checks", groups, List.of(), Optional.empty(), List.of(), new TreeSet<>());
   }
 
   @Test
@@ -36,7 +42,9 @@ class ServiceFieldsTest {
             List.of(
                 new ServiceReport.Script(4, 1, Verb.START, 270),
                 new ServiceReport.Script(5, 0, Verb.STOP, 0)),
-            Optional.of(new HostProblem("address_failed", true)));
+            Optional.of(new HostProblem("address_failed", true, "192.0.2.10")),
+            List.of(HTTP_404),
+            new TreeSet<>(List.of(0, 9)));
 
     for (ServiceReport report :
         List.of(full, report(List.of()), report(Collections.nCopies(1000, GroupCondition.READY)))) {
@@ -77,5 +85,17 @@ class ServiceFieldsTest {
     fields.add(Field.text("h4j_problem", "critical <b>"));
 
     assertEquals(Optional.of(report), ServiceFields.read(new FieldMap(fields)));
+  }
+
+  @Test
+  void unknownMalformedAndSurplusFailuresAreIgnored() {
+    List<Field> fields = write(report(List.of(GroupCondition.RUNNING)));
+    fields.add(Field.text("h4j_failed", "0:0:FUTURE:0 0:-1:HTTP:500" + " 3:1:HTTP:404".repeat(20)));
+    fields.add(Field.text("h4j_unanswered", "-1"));
+
+    ServiceReport report = ServiceFields.read(new FieldMap(fields)).orElseThrow();
+
+    assertEquals(Collections.nCopies(ServiceReport.FAILURES_MAX - 2, HTTP_404), report.failures());
+    assertEquals(new TreeSet<>(), report.unanswered());
   }
 }

@@ -1,6 +1,5 @@
 package heartbeat4j.config.model;
 
-import heartbeat4j.protocol.model.resource.AddressArgument;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.Resource;
 import java.util.HashMap;
@@ -32,8 +31,8 @@ public final class PublicNames {
   public static String preferredName(Group group) {
     Optional<Resource> withoutArguments = Optional.empty();
     for (Resource resource : group.resources()) {
-      if (isVirtualIp(resource)) {
-        return formatVirtualIp(resource);
+      if (resource.isVirtualIp()) {
+        return resource.publicName();
       }
       if (withoutArguments.isEmpty() && resource.arguments().isEmpty()) {
         withoutArguments = Optional.of(resource);
@@ -44,25 +43,7 @@ public final class PublicNames {
 
   /** The address of a virtual IP, else the script. */
   public static String ofResource(Resource resource) {
-    return isVirtualIp(resource)
-        ? formatVirtualIp(resource)
-        : ConfigText.printable(resource.script());
-  }
-
-  /**
-   * Whether the resource is a well-formed virtual IP. The key of any other resource has an empty
-   * place.
-   */
-  private static boolean isVirtualIp(Resource resource) {
-    return !resource.key().place().isEmpty();
-  }
-
-  /** The key has all eight parts of an IPv6 address; operators expect it as they wrote it. */
-  private static String formatVirtualIp(Resource resource) {
-    String canonical = resource.key().what();
-    return canonical.contains(":")
-        ? ConfigText.lowerCase(AddressArgument.of(resource).orElseThrow().address())
-        : canonical;
+    return ConfigText.printable(resource.publicName());
   }
 
   /** For text that may be a truncated resource, such as the name of a monitor. */

@@ -1,5 +1,6 @@
 package heartbeat4j.daemon.resource;
 
+import heartbeat4j.balancer.model.CheckFailure;
 import heartbeat4j.balancer.model.CheckFailure.Cause;
 import heartbeat4j.balancer.model.CheckResult;
 import heartbeat4j.balancer.model.ServerCheck;
@@ -8,6 +9,7 @@ import heartbeat4j.balancer.runtime.DirectorLog;
 import heartbeat4j.config.model.ApplicationCheck;
 import heartbeat4j.linux.process.OperatorCommands;
 import heartbeat4j.linux.process.ScriptRunner;
+import heartbeat4j.protocol.model.resource.FailureCause;
 import heartbeat4j.protocol.model.resource.JobId;
 import heartbeat4j.protocol.model.resource.ScriptResult;
 import java.nio.file.Path;
@@ -132,9 +134,35 @@ public final class ApplicationChecks implements AutoCloseable {
     if (result.isUnknown()) {
       return notRun(result.text());
     }
-    return !result.healthy() && result.failure().cause() == Cause.ONLY_REDIRECT
+    if (result.healthy()) {
+      return new ScriptResult(0, false, "", result.text());
+    }
+    return result.failure().cause() == Cause.ONLY_REDIRECT
         ? new ScriptResult(0, false, ONLY_REDIRECT, result.text())
-        : new ScriptResult(result.healthy() ? 0 : 1, false, "", result.text());
+        : new ScriptResult(1, false, "", result.text()).withCause(toCause(result.failure()));
+  }
+
+  private static FailureCause toCause(CheckFailure failure) {
+    FailureCause.Kind kind =
+        switch (failure.cause()) {
+          case HTTP_STATUS -> FailureCause.Kind.HTTP;
+          case REFUSED -> FailureCause.Kind.REFUSED;
+          case RESET, CLOSED -> FailureCause.Kind.CLOSED;
+          case TIMEOUT -> FailureCause.Kind.CHECK_TIMEOUT;
+          case NO_ROUTE -> FailureCause.Kind.NO_ROUTE;
+          case TLS -> FailureCause.Kind.TLS;
+          case NO_PING_REPLY,
+              LOGIN,
+              EXIT_CODE,
+              CLIENT_CONNECTIONS,
+              MISMATCH,
+              DISABLED,
+              NOT_RUN,
+              ONLY_REDIRECT,
+              OTHER ->
+              FailureCause.Kind.CHECK_FAILED;
+        };
+    return new FailureCause(kind, failure.code());
   }
 
   /** Why a check that has passed proves little, with the remedy. */
@@ -193,7 +221,9 @@ public final class ApplicationChecks implements AutoCloseable {
     for (String word : words) {
       description = description.replace(word, "***");
     }
-    return new ScriptResult(result.exitCode(), result.timedOut(), result.output(), description);
+    ScriptResult masked =
+        new ScriptResult(result.exitCode(), result.timedOut(), result.output(), description);
+    return result.cause().map(masked::withCause).orElse(masked);
   }
 
   /** Ends the job at once, if it is one of these checks; its result is delivered as usual. */

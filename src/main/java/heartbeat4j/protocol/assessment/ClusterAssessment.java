@@ -171,8 +171,12 @@ public final class ClusterAssessment {
           .ifPresent(text -> findings.add(new Finding(Kind.NODE_OUTDATED, node.text(), text)));
     }
     List<GroupAssessment> groups = assessGroups(now, reports);
+    Map<GroupName, List<NodeName>> owners = ownership.ownersByGroup();
     for (GroupAssessment group : groups) {
       findings.addAll(group.findings(now, differences, policy));
+      if (owners.getOrDefault(group.name(), List.of()).isEmpty()) {
+        findings.addAll(group.findingsWithoutOwner());
+      }
       services
           .failureCounts(group.name())
           .forEach(
@@ -299,7 +303,7 @@ public final class ClusterAssessment {
     return new Finding(
         problem.critical() ? Kind.PEER_CRITICAL : Kind.PEER_WARNING,
         peer.text(),
-        "node %s reports the problem %s".formatted(peer, problem.code()));
+        "node %s reports the problem %s".formatted(peer, problem.describe()));
   }
 
   private static Finding removedNodeFinding(NodeName node) {

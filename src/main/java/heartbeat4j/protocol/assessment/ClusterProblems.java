@@ -83,7 +83,7 @@ final class ClusterProblems {
     problems.sort(
         Comparator.comparing(StatusProblem::severity).reversed().thenComparing(causesFirst()));
     findOpponentInMaintenance().ifPresent(this::adviseOnSplitPair);
-    return problems;
+    return new FailureAttribution(document).explain(problems);
   }
 
   /** The silent peer of a pair whose fencing is deferred by the maintenance of the cluster. */
@@ -216,8 +216,11 @@ final class ClusterProblems {
     groups.forEach(it -> byGroup.put(it.name(), new ArrayList<>()));
     for (Finding finding : document.condition().findings()) {
       Optional<StatusProblem> problem = finding.toProblem();
-      if (problem.isEmpty()
-          || (finding.kind() == Finding.Kind.NO_STANDBY && nodeAbsent)
+      if (problem.isEmpty()) {
+        Optional.ofNullable(byGroup.get(finding.subject())).ifPresent(it -> it.add(finding));
+        continue;
+      }
+      if ((finding.kind() == Finding.Kind.NO_STANDBY && nodeAbsent)
           || (finding.kind() == Finding.Kind.CONFIGURATION_DIFFERS
               && otherMembers.contains(finding.subject()))) {
         continue;

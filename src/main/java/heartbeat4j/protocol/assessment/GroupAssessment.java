@@ -4,18 +4,24 @@ import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.message.ServiceReport;
 import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.resource.FailureCause;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.model.status.Finding;
 import heartbeat4j.protocol.model.status.Finding.Kind;
 import heartbeat4j.protocol.model.status.GroupCondition;
+import heartbeat4j.protocol.model.status.OpenEnum;
+import heartbeat4j.protocol.model.status.ResourceFailure;
 import heartbeat4j.protocol.resources.admin.Restrictions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -27,6 +33,9 @@ import java.util.stream.Collectors;
 final class GroupAssessment {
   /** A difference that lasts longer is no longer a transition. */
   static final Duration TRANSITION_MAX = Duration.ofSeconds(30);
+
+  private static final Set<GroupCondition> LEFT_RUNNING =
+      EnumSet.of(GroupCondition.RUNNING, GroupCondition.UNCONFIRMED, GroupCondition.PARTIAL);
 
   /**
    * How current the reports are.
@@ -131,7 +140,11 @@ final class GroupAssessment {
   }
 
   private GroupCondition conditionOn(NodeName node) {
-    return reports.get(node).groups().get(index);
+    GroupCondition reported = reports.get(node).groups().get(index);
+    // The node's last report may be older than the command.
+    return reported == GroupCondition.READY && restrictions.standby().contains(node)
+        ? GroupCondition.STANDBY
+        : reported;
   }
 
   /** Lists what differs. */
@@ -139,6 +152,7 @@ final class GroupAssessment {
     List<Finding> findings = new ArrayList<>();
     List<String> scripts = describeRunningScripts();
     scripts.forEach(it -> findings.add(new Finding(Kind.TRANSITION, name().text(), it)));
+    reports.forEach((node, report) -> findings.addAll(serviceFindings(node, report)));
     List<NodeName> partial = nodesInCondition(GroupCondition.PARTIAL);
     partial.addAll(nodesInCondition(GroupCondition.PARTLY_FAILED));
     if (!partial.isEmpty() && nodesInCondition(GroupCondition.RUNNING).isEmpty()) {
@@ -155,6 +169,53 @@ final class GroupAssessment {
     }
     if (!isDisabled(name(), restrictions)) {
       redundancyFinding(policy).ifPresent(findings::add);
+    }
+    return findings;
+  }
+
+  private List<Finding> serviceFindings(NodeName node, ServiceReport report) {
+    List<Finding> findings = new ArrayList<>();
+    for (ServiceReport.Failure it : report.failures()) {
+      if (it.group() == index && it.resource() < line.resources().size()) {
+        findings.add(failureFinding(node, line.resources().get(it.resource()), it.cause()));
+      }
+    }
+    if (report.unanswered().contains(index)) {
+      findings.add(finding(Kind.UNANSWERED, "has yet to pass a check on " + node));
+    }
+    return findings;
+  }
+
+  private Finding failureFinding(NodeName node, Resource resource, FailureCause cause) {
+    var failure =
+        new ResourceFailure(
+            resource.publicName(),
+            node.text(),
+            OpenEnum.of(cause.operation()),
+            cause.describe(),
+            activeNodes.contains(node));
+    return new Finding(
+        Kind.FAILURE,
+        name().text(),
+        failure.describeAs(resource.text()),
+        Optional.empty(),
+        Optional.of(failure));
+  }
+
+  /**
+   * Where the group runs although no node owns it, as while a restarted daemon awaits its peers.
+   */
+  List<Finding> findingsWithoutOwner() {
+    List<Finding> findings = new ArrayList<>();
+    for (NodeName node : activeNodes) {
+      if (LEFT_RUNNING.contains(conditionOn(node))) {
+        String text =
+            "group %s was found running on %s; it is not managed until a node owns it"
+                .formatted(name(), node);
+        findings.add(
+            new Finding(
+                Kind.UNOWNED, name().text(), text, Optional.of(node.text()), Optional.empty()));
+      }
     }
     return findings;
   }
@@ -227,7 +288,7 @@ final class GroupAssessment {
       return Optional.of(finding(Kind.STANDBY_FAILED, describeConditionsOn(failed)));
     }
     // A cluster of one node is not meant to fail over.
-    if (standbys.isEmpty() || !isInTargetState()) {
+    if (standbys.isEmpty() || !(isInTargetState() || isAwaitingCheck())) {
       return Optional.empty();
     }
     if (policy.requiresMajority() && 2 * (reports.size() - 1) <= policy.nodes().size()) {
@@ -243,6 +304,11 @@ final class GroupAssessment {
             ? "no other node that may run it is in contact"
             : "it " + describeConditionsOn(standbys);
     return Optional.of(finding(Kind.NO_STANDBY, "has no node ready to take over: " + reason));
+  }
+
+  private boolean isAwaitingCheck() {
+    return activeNodes.size() == 1
+        && reports.get(activeNodes.getFirst()).unanswered().contains(index);
   }
 
   private List<NodeName> nodesInCondition(GroupCondition condition) {

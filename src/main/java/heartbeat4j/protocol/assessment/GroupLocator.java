@@ -6,6 +6,7 @@ import heartbeat4j.protocol.model.status.GroupStatus;
 import heartbeat4j.protocol.model.status.GroupSummary;
 import heartbeat4j.protocol.model.status.NodeStatus;
 import heartbeat4j.protocol.model.status.OpenEnum;
+import heartbeat4j.protocol.model.status.ResourceFailure;
 import heartbeat4j.protocol.model.status.StatusDocument;
 import heartbeat4j.protocol.model.status.StatusDocument.GroupView;
 import heartbeat4j.protocol.model.status.StatusDocument.Node;
@@ -32,6 +33,9 @@ final class GroupLocator {
   private final Set<String> unmanaged;
   private final Set<String> partial;
   private final Set<String> notRunning;
+  private final Set<String> unanswered;
+  private final Set<String> failing = new TreeSet<>();
+  private final Map<String, List<String>> unownedCopies = new TreeMap<>();
   private final Map<String, List<Transition>> transitionsByGroup = new TreeMap<>();
 
   GroupLocator(StatusDocument document) {
@@ -39,6 +43,15 @@ final class GroupLocator {
     this.unmanaged = new TreeSet<>(document.admin().unmanaged());
     this.partial = subjectsOf(document.findings(Finding.Kind.PARTIAL));
     this.notRunning = subjectsOf(document.findings(Finding.Kind.NOT_RUNNING));
+    this.unanswered = subjectsOf(document.findings(Finding.Kind.UNANSWERED));
+    for (Finding it : document.condition().findings()) {
+      if (it.kind() == Finding.Kind.UNOWNED) {
+        it.node()
+            .ifPresent(unownedCopies.computeIfAbsent(it.subject(), _ -> new ArrayList<>())::add);
+      } else if (it.failure().filter(ResourceFailure::active).isPresent()) {
+        failing.add(it.subject());
+      }
+    }
     for (Transition it : document.admin().transitions()) {
       transitionsByGroup.computeIfAbsent(it.group(), _ -> new ArrayList<>()).add(it);
     }
@@ -117,9 +130,20 @@ final class GroupLocator {
             .map(Transition::state)
             .findFirst()
             .orElse(settled);
-    return isPartial && state.is(GroupStatus.RUNNING)
-        ? new StateOnNodes(GroupStatus.PARTIAL, owners)
+    return state.is(GroupStatus.RUNNING)
+        ? new StateOnNodes(stateAfterStart(group.name()), owners)
         : new StateOnNodes(state, owners);
+  }
+
+  /** Successful start scripts do not show that the services work. */
+  private GroupStatus stateAfterStart(String group) {
+    if (partial.contains(group)) {
+      return GroupStatus.PARTIAL;
+    }
+    if (!unanswered.contains(group)) {
+      return GroupStatus.RUNNING;
+    }
+    return failing.contains(group) ? GroupStatus.FAILING : GroupStatus.STARTING;
   }
 
   private StateOnNodes stateWithoutOwner(GroupView group, List<Transition> transitions) {
@@ -132,6 +156,9 @@ final class GroupLocator {
           return new StateOnNodes(state, List.of(transition.node()));
         }
       }
+    }
+    if (unownedCopies.containsKey(group.name()) && !document.isDisabled(group)) {
+      return new StateOnNodes(stateAfterStart(group.name()), unownedCopies.get(group.name()));
     }
     // Before the initial probe, a group may be running here.
     GroupStatus state =

@@ -97,13 +97,20 @@ final class GroupProblems {
       // The failure is critical itself.
       return;
     }
-    if (isOwnerMissing()) {
+    if (isOwnerMissing() && hasUnownedCopy()) {
+      findingsOf(Kind.UNOWNED).forEach(it -> addAs(Code.GROUP_UNOWNED, WARNING, it));
+      findingsOf(Kind.PARTIAL).forEach(it -> addAs(Code.GROUP_INCOMPLETE, CRITICAL, it));
+    } else if (isOwnerMissing()) {
       String state =
           group.state().is(GroupStatus.STARTING) ? "is still starting: " : "runs nowhere: ";
       add(Code.GROUP_NOT_RUNNING, CRITICAL, state + group.reason());
     } else {
       addFindings(Kind.NOT_RUNNING);
     }
+  }
+
+  private boolean hasUnownedCopy() {
+    return !findingsOf(Kind.UNOWNED).isEmpty();
   }
 
   private boolean isOwnerMissing() {
@@ -129,7 +136,10 @@ final class GroupProblems {
       return;
     }
     addFindings(Kind.NOT_STOPPED);
-    if (!(context.monitorFailed() && group.state().is(GroupStatus.RUNNING))) {
+    boolean explained =
+        (context.monitorFailed() && group.state().is(GroupStatus.RUNNING))
+            || problems.stream().anyMatch(it -> it.code() == Code.GROUP_INCOMPLETE);
+    if (!explained) {
       addFindings(Kind.INCOMPLETE);
     }
     if (!failedHere && !isOwnerMissing()) {
@@ -146,9 +156,15 @@ final class GroupProblems {
   }
 
   private void addFindings(Kind kind) {
-    context.findings().stream()
-        .filter(it -> it.kind() == kind)
-        .forEach(it -> it.toProblem().ifPresent(problems::add));
+    findingsOf(kind).forEach(it -> it.toProblem().ifPresent(problems::add));
+  }
+
+  private List<Finding> findingsOf(Kind kind) {
+    return context.findings().stream().filter(it -> it.kind() == kind).toList();
+  }
+
+  private void addAs(Code code, Severity severity, Finding finding) {
+    problems.add(new StatusProblem(code, severity, group.name(), finding.text()));
   }
 
   private void add(Code code, Severity severity, String predicate) {

@@ -14,6 +14,7 @@ import heartbeat4j.protocol.ownership.OwnershipView;
 import heartbeat4j.protocol.resources.admin.Administration;
 import heartbeat4j.protocol.resources.admin.Restrictions;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -57,7 +58,9 @@ final class InferredReports {
         peer.serviceReport().map(ServiceReport::checks).orElse(layout.checksChecksum()),
         groups,
         List.of(),
-        peer.serviceReport().flatMap(ServiceReport::problem));
+        peer.serviceReport().flatMap(ServiceReport::problem),
+        List.of(),
+        Collections.emptySortedSet());
   }
 
   private GroupCondition inferGroupCondition(Peer peer, GroupName group, GroupState state) {

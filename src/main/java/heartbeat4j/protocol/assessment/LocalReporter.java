@@ -1,10 +1,12 @@
 package heartbeat4j.protocol.assessment;
 
 import heartbeat4j.protocol.membership.PingMonitor;
+import heartbeat4j.protocol.model.CheckName;
 import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.message.HealthPenalty;
 import heartbeat4j.protocol.model.message.ServiceReport;
 import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.resource.FailureCause;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.status.GroupCondition;
@@ -19,6 +21,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
 /** Builds this node's {@link ServiceReport}. */
 final class LocalReporter {
@@ -87,7 +91,38 @@ final class LocalReporter {
         scripts.subList(0, Math.min(scripts.size(), ServiceReport.SCRIPTS_MAX)),
         host.problem()
             .or(this::findRemovedNodeProblem)
-            .or(() -> findCheckOrResourceProblem(now, policy)));
+            .or(() -> findCheckOrResourceProblem(now, policy)),
+        findFailures(layout, groups),
+        findUnanswered(layout, groups));
+  }
+
+  private List<ServiceReport.Failure> findFailures(
+      ReportLayout layout, List<GroupCondition> groups) {
+    List<ServiceReport.Failure> failures = new ArrayList<>();
+    for (int group = 0; group < groups.size(); group++) {
+      Group line = layout.groups().get(group);
+      GroupCondition state = groups.get(group);
+      for (int i = 0; state.mayHaveFailure() && i < line.resources().size(); i++) {
+        Optional<FailureCause> cause = services.failureOf(line, line.resources().get(i), state);
+        if (cause.isPresent()) {
+          failures.add(new ServiceReport.Failure(group, i, cause.get()));
+        }
+      }
+    }
+    failures.sort(Comparator.comparing(it -> !groups.get(it.group()).isActive()));
+    return failures.subList(0, Math.min(failures.size(), ServiceReport.FAILURES_MAX));
+  }
+
+  private SortedSet<Integer> findUnanswered(ReportLayout layout, List<GroupCondition> groups) {
+    SortedSet<Integer> unanswered = new TreeSet<>();
+    for (int i = 0; i < groups.size(); i++) {
+      boolean unconfirmed =
+          groups.get(i) == GroupCondition.UNCONFIRMED || groups.get(i) == GroupCondition.IN_GRACE;
+      if (unconfirmed && services.hasUnansweredService(layout.groups().get(i).name())) {
+        unanswered.add(i);
+      }
+    }
+    return unanswered;
   }
 
   /** Whether this node could take over any group. */
@@ -141,8 +176,10 @@ final class LocalReporter {
     if (pings.isAnyDead()) {
       return Optional.of(HostProblem.warning(Code.PING_NODE_DEAD));
     }
-    if (condition.checks().isAnyFailing()) {
-      return Optional.of(HostProblem.warning(Code.CHECK_FAILING));
+    Optional<CheckName> failing = condition.checks().firstFailing();
+    if (failing.isPresent()) {
+      String withoutArguments = failing.get().text().split("::", 2)[0];
+      return Optional.of(HostProblem.warning(Code.CHECK_FAILING, withoutArguments));
     }
     if (services.hasUnknownResourceStatus()) {
       return Optional.of(HostProblem.warning(Code.RESOURCE_UNKNOWN));

@@ -231,13 +231,13 @@ public final class Checks {
     return awaitsRequiredResult(group) && !resources.hasStartedAllSinceAcquired(group);
   }
 
-  public boolean isAnyFailing() {
+  public Optional<CheckName> firstFailing() {
     for (CheckState state : states.values()) {
       if (state.isFailing()) {
-        return true;
+        return Optional.of(state.check.name());
       }
     }
-    return false;
+    return Optional.empty();
   }
 
   /** Whether the group has virtual IPs and the checks of all their interfaces fail. */

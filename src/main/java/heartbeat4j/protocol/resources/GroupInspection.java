@@ -131,7 +131,10 @@ record GroupInspection(
           ? GroupCondition.UNCONFIRMED
           : GroupCondition.RUNNING;
     }
-    if (runState.hasLostResource()) {
+    boolean lostWithoutDaemon =
+        runState.isLeftRunning()
+            && wanted.stream().anyMatch(it -> records.of(it).wasReportedDown());
+    if (runState.hasLostResource() || lostWithoutDaemon) {
       return GroupCondition.PARTIAL;
     }
     boolean confirmed =

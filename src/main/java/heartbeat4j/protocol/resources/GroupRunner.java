@@ -351,6 +351,10 @@ public final class GroupRunner {
     scripts.recordRefusal();
   }
 
+  GroupStops stops() {
+    return stops;
+  }
+
   GroupStarts starts() {
     return starts;
   }

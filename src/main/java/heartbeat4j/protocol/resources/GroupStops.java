@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Stops the resources of one group in sequence, and adjacent built-in addresses as one batch. A
@@ -37,8 +38,8 @@ final class GroupStops {
   /** The resources leave the line, for good or until they are added again. */
   private boolean removing;
 
-  /** A stop has left a resource running; cleared by the next stop that completes. */
-  private boolean failed;
+  /** The resource that a stop has left running; cleared by the next stop that completes. */
+  private Optional<Resource> blocking = Optional.empty();
 
   private final List<Integer> remaining = new ArrayList<>();
   private final List<Resource> stopped = new ArrayList<>();
@@ -125,8 +126,13 @@ final class GroupStops {
     return removing && runState.is(GroupState.STOPPING);
   }
 
+  /** The resource whose failed stop blocks the group. */
+  Optional<Resource> blockingResource() {
+    return blocking;
+  }
+
   boolean hasFailed() {
-    return failed;
+    return blocking.isPresent();
   }
 
   /** Retries a failed stop when it is due. */
@@ -190,9 +196,9 @@ final class GroupStops {
   }
 
   private void finish(Moment now) {
-    failed = !stuck.isEmpty();
+    blocking = stuck.stream().findFirst();
     if (removing) {
-      if (failed) {
+      if (hasFailed()) {
         line.retryStopAt(now.plus(retryDelay(stuck)));
       }
       runState.transitionTo(GroupState.RUNNING, runState.reason());
@@ -248,7 +254,7 @@ final class GroupStops {
     }
     // The resources to its left are not stopped.
     Resource running = resourceAt(remaining.getFirst());
-    failed = true;
+    blocking = Optional.of(running);
     runState.transitionTo(GroupState.BLOCKED, running + " failed to stop");
     runState.scheduleRetry(now.plus(retryDelay(List.of(running))));
   }

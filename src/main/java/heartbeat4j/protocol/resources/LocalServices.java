@@ -1,6 +1,7 @@
 package heartbeat4j.protocol.resources;
 
 import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.resource.FailureCause;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.resource.JobId;
@@ -41,7 +42,7 @@ public final class LocalServices {
    */
   public GroupCondition groupCondition(Moment now, Group line) {
     List<Resource> wanted = regrouping.enabledResources(line);
-    GroupCondition condition = inspect(line.name()).condition(now, wanted);
+    GroupCondition condition = runnerOf(line.name()).inspect().condition(now, wanted);
     if (!condition.isActive() && strayChecks.hasFoundAny(line.resources())) {
       return GroupCondition.STRAY;
     }
@@ -54,15 +55,40 @@ public final class LocalServices {
     return condition;
   }
 
+  /** What is wrong with a resource of a line that has this condition. */
+  public Optional<FailureCause> failureOf(Group line, Resource resource, GroupCondition condition) {
+    if (condition == GroupCondition.STRAY) {
+      return strayChecks.hasFoundAny(List.of(resource))
+          ? Optional.of(new FailureCause(FailureCause.Kind.STRAY))
+          : Optional.empty();
+    }
+    GroupRunner runner = runnerOf(line.name());
+    return runner
+        .stops()
+        .blockingResource()
+        .filter(resource::isSameAs)
+        .flatMap(it -> records.of(it).stopFailure())
+        .or(() -> records.startFailureOf(resource))
+        .or(() -> runner.monitors().serviceOf(resource).flatMap(MonitoredService::unresolvedCause));
+  }
+
+  /**
+   * Whether the group has started, but a service has passed no check since its start or failure.
+   */
+  public boolean hasUnansweredService(GroupName group) {
+    GroupRunner runner = runnerOf(group);
+    return runner.state() == GroupState.RUNNING && runner.monitors().hasUnansweredService();
+  }
+
   /** The script for which a start or a stop of the group is waiting. */
   public Optional<RunningScript> runningTransitionScript(GroupName group) {
-    return inspect(group).runningTransitionScript();
+    return runnerOf(group).inspect().runningTransitionScript();
   }
 
   /** A line is not stopped while one of its resources is active in its former group. */
-  private GroupInspection inspect(GroupName group) {
+  private GroupRunner runnerOf(GroupName group) {
     GroupRunner own = runners.get(group);
-    return (own.mayBeRunning() ? own : regrouping.formerRunnerOf(group).orElse(own)).inspect();
+    return own.mayBeRunning() ? own : regrouping.formerRunnerOf(group).orElse(own);
   }
 
   /** The condition of a released group that has yet to stop a resource of this line. */

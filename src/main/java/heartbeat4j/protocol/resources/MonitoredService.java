@@ -10,6 +10,7 @@ import heartbeat4j.protocol.model.ScriptText;
 import heartbeat4j.protocol.model.message.HealthReport;
 import heartbeat4j.protocol.model.policy.Check;
 import heartbeat4j.protocol.model.policy.Monitor;
+import heartbeat4j.protocol.model.resource.FailureCause;
 import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.model.resource.ResourceStatus;
 import heartbeat4j.protocol.model.resource.ScriptResult;
@@ -53,8 +54,9 @@ final class MonitoredService {
    * The result of a whole check.
    *
    * @param symptom continues a sentence about the resource if the check has failed
+   * @param cause applies only then too
    */
-  record Outcome(ResourceStatus status, String symptom, String detail) {}
+  record Outcome(ResourceStatus status, String symptom, String detail, FailureCause cause) {}
 
   private final int index;
   private final Resource resource;
@@ -81,6 +83,12 @@ final class MonitoredService {
   private Moment changedAt = Moment.NEVER;
   private String detail = "";
   private String failure = "";
+
+  /** Set by a failed check that counts; outlasts restarts, until the service has recovered. */
+  private Optional<FailureCause> unresolvedCause = Optional.empty();
+
+  /** Set by its start script and by a failed check; cleared by a check that passes. */
+  private boolean unanswered;
 
   /** Its last check failed within the grace period. */
   private boolean starting;
@@ -193,7 +201,9 @@ final class MonitoredService {
     }
     applicationOutcome = Optional.empty();
     String symptom = result.timedOut() ? "does not respond" : "is not running";
-    return Optional.of(new Outcome(status, symptom, describeResult(result)));
+    return Optional.of(
+        new Outcome(
+            status, symptom, describeResult(result), FailureCause.ofStatus(status, result)));
   }
 
   /** The runner of an application check describes every result in the error line. */
@@ -201,7 +211,25 @@ final class MonitoredService {
     return new Outcome(
         ResourceStatus.ofApplicationCheck(result),
         "fails its %s check".formatted(method.word()),
-        ScriptText.truncate(result.errorLine(), DETAIL_MAX));
+        ScriptText.truncate(result.errorLine(), DETAIL_MAX),
+        FailureCause.ofApplicationCheck(result));
+  }
+
+  void onStarted() {
+    unanswered = true;
+  }
+
+  /** Updates what the status reports, after the result has been counted. */
+  void recordForStatus(Outcome result) {
+    if (result.status() == ResourceStatus.RUNNING) {
+      unanswered = false;
+      unresolvedCause = unresolvedCause.filter(_ -> !healthy);
+    } else if (result.status() != ResourceStatus.UNKNOWN) {
+      unanswered = true;
+      if (down || unresolvedCause.isPresent()) {
+        unresolvedCause = Optional.of(result.cause());
+      }
+    }
   }
 
   void recordConfirmationResult(Moment now, Outcome result) {
@@ -335,6 +363,7 @@ final class MonitoredService {
     suspendMonitoring();
     if (!isUnhealthy() || now.hasReached(failedAt.plus(FAILURE_EXPIRY))) {
       healthy = true;
+      unresolvedCause = Optional.empty();
     }
     if (now.hasReached(failedAt.plus(FAILURE_EXPIRY))) {
       restarts = 0;
@@ -344,6 +373,7 @@ final class MonitoredService {
 
   /** A service whose last check has failed stays unconfirmed until its next check. */
   void clearFailures() {
+    unresolvedCause = unresolvedCause.filter(_ -> down);
     if (down) {
       confirmationAt = Moment.earlier(confirmationAt, nextCheckAt);
     }
@@ -380,6 +410,14 @@ final class MonitoredService {
     return applicationOutcome
         .filter(it -> it.status() != ResourceStatus.RUNNING)
         .map(it -> "%s, %s check: %s".formatted(it.status().text(), method.word(), it.detail()));
+  }
+
+  Optional<FailureCause> unresolvedCause() {
+    return unresolvedCause;
+  }
+
+  boolean isUnanswered() {
+    return unanswered;
   }
 
   int failureCount() {

@@ -109,6 +109,10 @@ final class ResourceMonitors {
     return services.stream().filter(it -> it.resource().equals(resource)).findFirst();
   }
 
+  boolean hasUnansweredService() {
+    return services.stream().anyMatch(MonitoredService::isUnanswered);
+  }
+
   boolean hasUnknownApplicationStatus() {
     return services.stream().anyMatch(MonitoredService::isApplicationStatusUnknown);
   }
@@ -119,6 +123,7 @@ final class ResourceMonitors {
    */
   void onResourceStarted(Moment now, Resource resource) {
     startedAt.put(resource, now);
+    serviceOf(resource).ifPresent(MonitoredService::onStarted);
     services.stream()
         .filter(MonitoredService::checksApplication)
         .forEach(it -> startedAt.put(it.resource(), now));
@@ -129,7 +134,9 @@ final class ResourceMonitors {
     for (MonitoredService service : services) {
       // A reload may have removed or changed the monitor meanwhile.
       if (service.index() == index && service.nextWork() == work) {
-        service.completeStep(result).ifPresent(it -> recordCheckResult(now, service, it));
+        Optional<Outcome> outcome = service.completeStep(result);
+        outcome.ifPresent(it -> recordCheckResult(now, service, it));
+        outcome.ifPresent(service::recordForStatus);
       }
     }
     logHealthChange("its monitored resources pass their checks");

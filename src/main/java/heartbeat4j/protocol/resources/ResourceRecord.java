@@ -3,6 +3,7 @@ package heartbeat4j.protocol.resources;
 import static heartbeat4j.protocol.model.Invariants.check;
 
 import heartbeat4j.protocol.model.policy.ScriptLimits;
+import heartbeat4j.protocol.model.resource.FailureCause;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.resource.ResourceStatus;
 import heartbeat4j.protocol.model.resource.ScriptResult;
@@ -44,6 +45,9 @@ final class ResourceRecord {
 
   /** Set by a successful stop; cleared by anything that may mean that it runs again. */
   private boolean stopped;
+
+  /** Why its last stop has failed; cleared by its next start or successful stop. */
+  private Optional<FailureCause> stopFailure = Optional.empty();
 
   private String lastRun = "";
   private boolean lastRunInconclusive;
@@ -153,6 +157,7 @@ final class ResourceRecord {
   // ---- script results ----
 
   void recordStart(GroupName group, ScriptResult result) {
+    stopFailure = Optional.empty();
     if (result.succeeded()) {
       health = ResourceStatus.RUNNING;
       confirmRunning(group);
@@ -168,6 +173,7 @@ final class ResourceRecord {
   boolean recordStop(GroupName group, ScriptResult result) {
     health = ResourceStatus.UNKNOWN;
     stopped = result.succeeded();
+    stopFailure = stopped ? Optional.empty() : Optional.of(FailureCause.ofStop(result));
     boolean released =
         result.succeeded()
             || (result.isSetupError() && rejections.getOrDefault(group, 0) == result.exitCode());
@@ -199,6 +205,10 @@ final class ResourceRecord {
     if (status != ResourceStatus.UNKNOWN) {
       health = status;
     }
+  }
+
+  Optional<FailureCause> stopFailure() {
+    return stopFailure;
   }
 
   boolean isHealthy() {

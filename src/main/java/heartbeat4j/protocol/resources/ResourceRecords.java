@@ -4,6 +4,7 @@ import static heartbeat4j.protocol.model.Notice.Level.INFO;
 import static heartbeat4j.protocol.model.Notice.Level.WARN;
 
 import heartbeat4j.protocol.model.policy.ScriptLimits;
+import heartbeat4j.protocol.model.resource.FailureCause;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.resource.Resource;
@@ -20,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -38,7 +40,7 @@ final class ResourceRecords {
    * The resources whose last start on this node has failed. Unlike a failure that affects
    * placement, this does not expire: only a success or an operator shows that the cause is gone.
    */
-  private final Set<ResourceKey> failedStarts = new LinkedHashSet<>();
+  private final Map<ResourceKey, FailureCause> failedStarts = new LinkedHashMap<>();
 
   private ScriptLimits limits;
 
@@ -55,7 +57,7 @@ final class ResourceRecords {
   void setLines(List<Group> lines, ScriptLimits changedLimits) {
     limits = changedLimits;
     records.values().removeIf(ResourceRecord::isObsolete);
-    failedStarts.retainAll(records.keySet());
+    failedStarts.keySet().retainAll(records.keySet());
     unknown.keySet().retainAll(new TreeSet<>(lines.stream().map(Group::name).toList()));
     records.values().forEach(ResourceRecord::clearLines);
     for (Group line : lines) {
@@ -76,8 +78,8 @@ final class ResourceRecords {
 
   /** Keeps the failed starts of the previous generation of this process. */
   void continueFrom(ResourceRecords previous) {
-    failedStarts.addAll(previous.failedStarts);
-    failedStarts.retainAll(records.keySet());
+    failedStarts.putAll(previous.failedStarts);
+    failedStarts.keySet().retainAll(records.keySet());
   }
 
   ScriptLimits limits() {
@@ -193,16 +195,24 @@ final class ResourceRecords {
             .toList();
   }
 
-  void setStartFailed(Resource resource, boolean failed) {
-    if (failed) {
-      failedStarts.add(resource.key());
+  void recordStartOutcome(Resource resource, ScriptResult result) {
+    if (result.succeeded()) {
+      clearStartFailure(resource);
     } else {
-      failedStarts.remove(resource.key());
+      failedStarts.put(resource.key(), FailureCause.ofStart(result));
     }
+  }
+
+  void clearStartFailure(Resource resource) {
+    failedStarts.remove(resource.key());
+  }
+
+  Optional<FailureCause> startFailureOf(Resource resource) {
+    return Optional.ofNullable(failedStarts.get(resource.key()));
   }
 
   boolean hasAnyStartFailed(List<Resource> resources) {
     return !failedStarts.isEmpty()
-        && resources.stream().map(Resource::key).anyMatch(failedStarts::contains);
+        && resources.stream().map(Resource::key).anyMatch(failedStarts::containsKey);
   }
 }

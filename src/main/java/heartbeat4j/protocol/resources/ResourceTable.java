@@ -427,9 +427,9 @@ public final class ResourceTable implements LocalResources {
         && (end.result().succeeded() || !runners.get(call.group()).wasScriptAborted())) {
       strayChecks.recordIfSeenStopped(call, end.result());
       if (call.verb() == Verb.START) {
-        records.setStartFailed(call.resource(), !end.result().succeeded());
+        records.recordStartOutcome(call.resource(), end.result());
       } else if (call.verb() == Verb.STATUS && StatusText.reportsRunning(end.result())) {
-        records.setStartFailed(call.resource(), false);
+        records.clearStartFailure(call.resource());
       }
     }
   }
@@ -490,7 +490,7 @@ public final class ResourceTable implements LocalResources {
   /** Clears a group's failures on this node; refused if there is no such group. */
   public CommandResult clearFailures(GroupName name) {
     findRunner(name).ifPresent(GroupRunner::clearFailures);
-    regrouping.configuredResources(name).forEach(it -> records.setStartFailed(it, false));
+    regrouping.configuredResources(name).forEach(records::clearStartFailure);
     strayChecks.clearStrays(regrouping.configuredResources(name));
     return runners.containsKey(name)
         ? CommandResult.accepted()

@@ -3,12 +3,14 @@ package heartbeat4j.tools.agent;
 import heartbeat4j.protocol.model.resource.ResourceStatus;
 import heartbeat4j.protocol.model.status.Finding;
 import heartbeat4j.protocol.model.status.GroupStatus;
+import heartbeat4j.protocol.model.status.GroupSummary;
 import heartbeat4j.protocol.model.status.HealthCheckStatus;
 import heartbeat4j.protocol.model.status.MemberObstacle;
 import heartbeat4j.protocol.model.status.NodeStatus;
 import heartbeat4j.protocol.model.status.StatusDocument;
 import heartbeat4j.protocol.model.status.StatusDocument.GroupView;
 import heartbeat4j.protocol.model.status.StatusDocument.ResourceView;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -86,11 +88,18 @@ public record DaemonView(
         status.findings(Finding.Kind.NODE_OUTDATED).stream()
             .anyMatch(it -> it.subject().equals(status.self())),
         busy,
-        Stream.concat(
-                status.problems().stream().map(it -> it.text() + "; next: " + it.nextStep()),
-                status.settled() ? Stream.empty() : Stream.of("in transition: " + status.phase()))
-            .toList(),
+        describeProblems(status),
         status.groups().stream().flatMap(it -> monitorResults(status, it)).toList());
+  }
+
+  private static List<String> describeProblems(StatusDocument status) {
+    List<String> texts = new ArrayList<>();
+    status.problems().forEach(it -> texts.add(it.text() + "; next: " + it.nextStep()));
+    status.findings(Finding.Kind.UNANSWERED).forEach(it -> texts.add(it.text()));
+    if (!status.settled()) {
+      texts.add("in transition: " + status.phase());
+    }
+    return texts;
   }
 
   private static Stream<MonitorResult> monitorResults(StatusDocument status, GroupView group) {
@@ -131,6 +140,22 @@ public record DaemonView(
 
   private static Placed toPlaced(StatusDocument.GroupView group) {
     GroupStatus state = group.cluster().state().constant().orElse(GroupStatus.UNKNOWN);
+    if (awaitsCheck(group)) {
+      // The commands evaluate the monitors themselves, so that they can change a failing one.
+      state = GroupStatus.RUNNING;
+    } else if (state == GroupStatus.RUNNING && group.cluster().owners().isEmpty()) {
+      state = GroupStatus.UNKNOWN;
+    }
     return new Placed(group.name(), state, group.cluster().nodes());
+  }
+
+  /**
+   * Whether its start scripts have succeeded, and only a check keeps it from counting as started.
+   */
+  private static boolean awaitsCheck(GroupView group) {
+    GroupSummary cluster = group.cluster();
+    return (cluster.state().is(GroupStatus.STARTING) || cluster.state().is(GroupStatus.FAILING))
+        && cluster.running().equals(cluster.nodes())
+        && !group.state().is(GroupStatus.STARTING);
   }
 }

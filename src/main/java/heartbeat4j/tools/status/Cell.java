@@ -43,6 +43,8 @@ record Cell(String text, Optional<String> colour) {
   private static final Set<Enum<?>> BAD =
       Set.of(
           NodeStatus.DEAD,
+          GroupStatus.PARTIAL,
+          GroupStatus.FAILING,
           GroupStatus.FAILED,
           GroupStatus.BLOCKED,
           HealthCheckStatus.State.FAILING);

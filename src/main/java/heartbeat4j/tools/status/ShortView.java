@@ -99,7 +99,7 @@ final class ShortView {
       case UNKNOWN -> "is in an unknown state";
       case PARTIAL -> "is only partly running";
       case FAILED -> "has failed";
-      case STOPPED, STARTING, RUNNING, STOPPING, BLOCKED, OBSERVED, DISABLED ->
+      case STOPPED, STARTING, RUNNING, STOPPING, BLOCKED, OBSERVED, DISABLED, FAILING ->
           "is " + OpenEnum.textOf(state);
     };
   }

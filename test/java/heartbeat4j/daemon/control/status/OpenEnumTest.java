@@ -32,7 +32,7 @@ class OpenEnumTest {
     assertTexts("maintenance,standby,disabled", SettingKind.values());
     assertTexts(
         "unknown,stopped,starting,running,stopping,failed,blocked,observed,partial,"
-            + "maintenance,disabled",
+            + "maintenance,disabled,failing",
         GroupStatus.values());
     assertTexts(
         "starting,announced,confirmed,not confirmed,not announced,conflict,missing,"

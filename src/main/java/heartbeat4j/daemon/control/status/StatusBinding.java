@@ -65,6 +65,7 @@ final class StatusBinding implements TypeAdapterFactory {
       Set.of(
           "addressInUse",
           "down",
+          "failures",
           "findings",
           "member_obstacles",
           "required",

@@ -1,10 +1,14 @@
 package heartbeat4j.protocol.model.message;
 
+import heartbeat4j.protocol.model.resource.FailureCause;
 import heartbeat4j.protocol.model.resource.Verb;
 import heartbeat4j.protocol.model.status.GroupCondition;
 import heartbeat4j.protocol.model.status.HostProblem;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
 /**
  * What a heartbeat reports about the sender's services. It affects only the status, never
@@ -13,19 +17,28 @@ import java.util.Optional;
  * @param lines the checksum of the sorted lines to which the group indexes refer
  * @param checks the checksum of the sender's health checks and monitors
  * @param groups one condition for each of those lines
+ * @param unanswered the started groups with a service that has passed no check since its start or
+ *     failure; like the failures, empty before 4.4.0
  */
 public record ServiceReport(
     String lines,
     String checks,
     List<GroupCondition> groups,
     List<Script> scripts,
-    Optional<HostProblem> problem) {
+    Optional<HostProblem> problem,
+    List<Failure> failures,
+    SortedSet<Integer> unanswered) {
   /** Of further running scripts, the youngest are left out. */
   public static final int SCRIPTS_MAX = 4;
+
+  /** Further failures are left out, first those of groups that have stopped on the sender. */
+  public static final int FAILURES_MAX = 8;
 
   public ServiceReport {
     groups = List.copyOf(groups);
     scripts = List.copyOf(scripts);
+    failures = List.copyOf(failures);
+    unanswered = Collections.unmodifiableSortedSet(new TreeSet<>(unanswered));
   }
 
   /**
@@ -34,4 +47,7 @@ public record ServiceReport(
    * @param resource its index in the line; the line's length if a reload has removed it
    */
   public record Script(int group, int resource, Verb verb, long ageSeconds) {}
+
+  /** A failed resource, given by its index in the line. */
+  public record Failure(int group, int resource, FailureCause cause) {}
 }

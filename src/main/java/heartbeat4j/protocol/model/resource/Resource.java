@@ -4,6 +4,7 @@ import static heartbeat4j.protocol.model.Invariants.check;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.regex.Pattern;
 
 /**
@@ -39,6 +40,22 @@ public record Resource(String text, String script, List<String> arguments, Resou
   /** Compares the canonical forms, which include an address's mask and interface. */
   public boolean isSameAs(Resource other) {
     return key.equals(other.key);
+  }
+
+  /** Whether it is a well-formed virtual IP. The key of any other resource has an empty place. */
+  public boolean isVirtualIp() {
+    return !key.place().isEmpty();
+  }
+
+  /** The address of a virtual IP, else the script; other arguments can hold passwords. */
+  public String publicName() {
+    if (!isVirtualIp()) {
+      return script;
+    }
+    // The key has all eight parts of an IPv6 address; operators expect it as they wrote it.
+    return key.what().contains(":")
+        ? AddressArgument.of(this).orElseThrow().address().toLowerCase(Locale.ROOT)
+        : key.what();
   }
 
   @Override

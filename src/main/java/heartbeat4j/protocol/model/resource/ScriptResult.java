@@ -19,6 +19,7 @@ import java.util.Optional;
  * @param outputLine the last line of its standard output, for messages; may be empty
  * @param errorOutput the printable lines that explain a failure; bounded by the runner
  * @param raisedLimit the time limit, if the script was given more than the call had asked for
+ * @param cause why the request of a URL check has failed, which no exit code can tell
  */
 public record ScriptResult(
     int exitCode,
@@ -27,7 +28,8 @@ public record ScriptResult(
     String errorLine,
     String outputLine,
     List<String> errorOutput,
-    Optional<Duration> raisedLimit) {
+    Optional<Duration> raisedLimit,
+    Optional<FailureCause> cause) {
   /** The shell's exit code for a command that could not be executed. */
   public static final int NOT_EXECUTED = 126;
 
@@ -49,7 +51,15 @@ public record ScriptResult(
       String errorLine,
       String outputLine,
       List<String> errorOutput) {
-    this(exitCode, timedOut, output, errorLine, outputLine, errorOutput, Optional.empty());
+    this(
+        exitCode,
+        timedOut,
+        output,
+        errorLine,
+        outputLine,
+        errorOutput,
+        Optional.empty(),
+        Optional.empty());
   }
 
   /** A result whose texts come from the daemon itself. */
@@ -75,7 +85,23 @@ public record ScriptResult(
 
   public ScriptResult withRaisedLimit(Duration limit) {
     return new ScriptResult(
-        exitCode, timedOut, output, errorLine, outputLine, errorOutput, Optional.of(limit));
+        exitCode, timedOut, output, errorLine, outputLine, errorOutput, Optional.of(limit), cause);
+  }
+
+  public ScriptResult withCause(FailureCause failure) {
+    return new ScriptResult(
+        exitCode,
+        timedOut,
+        output,
+        errorLine,
+        outputLine,
+        errorOutput,
+        raisedLimit,
+        Optional.of(failure));
+  }
+
+  boolean foundDeviceInUse() {
+    return timedOut && exitCode == DEVICE_IN_USE;
   }
 
   public boolean wasNotRun() {

@@ -9,8 +9,19 @@ import java.util.Optional;
  *
  * @param subject a group or a node, depending on the kind
  * @param text a sentence without a full stop; it quotes no script output
+ * @param node present for {@link Kind#UNOWNED}
+ * @param failure present for {@link Kind#FAILURE}
  */
-public record Finding(Kind kind, String subject, String text) {
+public record Finding(
+    Kind kind,
+    String subject,
+    String text,
+    Optional<String> node,
+    Optional<ResourceFailure> failure) {
+  public Finding(Kind kind, String subject, String text) {
+    this(kind, subject, text, Optional.empty(), Optional.empty());
+  }
+
   /** The names appear in the status JSON: add, but never rename. */
   public enum Kind {
     /** A script of the group is running for a start or a stop. This alone is no problem. */
@@ -19,6 +30,12 @@ public record Finding(Kind kind, String subject, String text) {
     PARTIAL,
     /** A monitor has restarted a resource of the group on this node. This is no problem. */
     RESTARTED,
+    /** A resource of the group has failed on some node, which explains the group's problems. */
+    FAILURE,
+    /** The group has started, but a service has passed no check since its start or failure. */
+    UNANSWERED,
+    /** The group has no owner, but a new daemon has found it running. */
+    UNOWNED,
     /** A newer daemon has reported a kind that this release does not know. */
     OTHER,
     NOT_RUNNING(Code.GROUP_NOT_RUNNING, Severity.CRITICAL),
@@ -66,6 +83,9 @@ public record Finding(Kind kind, String subject, String text) {
 
   /** Empty if the finding only informs. */
   public Optional<StatusProblem> toProblem() {
-    return kind.code.map(it -> new StatusProblem(it, kind.severity, subject, text));
+    // The text about a peer is made of its heartbeat, so it is public.
+    return kind.code
+        .map(it -> new StatusProblem(it, kind.severity, subject, text))
+        .map(it -> it.code() == Code.PEER_PROBLEM ? it.withCause(text) : it);
   }
 }

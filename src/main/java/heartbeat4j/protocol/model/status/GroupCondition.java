@@ -56,6 +56,11 @@ public enum GroupCondition {
     };
   }
 
+  /** Whether a failed resource can be the reason for this condition. */
+  public boolean mayHaveFailure() {
+    return this == FAILED || (isActive() && this != RUNNING);
+  }
+
   /** Continues a sentence whose subject is the group. */
   public String describe(NodeName node) {
     return predicate.formatted(node);

@@ -16,7 +16,9 @@ public enum GroupStatus {
   /** Only in a {@link GroupSummary}: the cluster does not manage the group. */
   MAINTENANCE,
   /** Only in a {@link GroupSummary}: an operator has disabled the group. */
-  DISABLED;
+  DISABLED,
+  /** Only in a {@link GroupSummary}: a service has failed a check, and has passed none since. */
+  FAILING;
 
   public static GroupStatus of(Status.GroupState state) {
     return switch (state) {

@@ -471,9 +471,9 @@ public record StatusDocument(
     return condition.findings().stream().filter(it -> it.kind() == kind).toList();
   }
 
-  /** The running scripts and the failure counts, which inform but are no problems. */
+  /** The running scripts, awaited checks and failure counts, which inform but are no problems. */
   public List<String> transitionAndRestartNotes() {
-    return Stream.of(Finding.Kind.TRANSITION, Finding.Kind.RESTARTED)
+    return Stream.of(Finding.Kind.TRANSITION, Finding.Kind.UNANSWERED, Finding.Kind.RESTARTED)
         .flatMap(it -> findings(it).stream())
         .map(Finding::text)
         .toList();

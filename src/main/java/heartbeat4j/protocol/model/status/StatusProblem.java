@@ -4,6 +4,7 @@ import heartbeat4j.protocol.model.resource.GroupLabels;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.StringJoiner;
 import java.util.function.UnaryOperator;
 
 /**
@@ -18,6 +19,7 @@ import java.util.function.UnaryOperator;
  * @param nextStep what the operator should do; names no group or check other than the subject
  * @param label that of the subject, if it is a group; the sentences then use it
  * @param cause a public sentence that is more exact than the code's summary, and replaces it
+ * @param failures the failed resources behind the problem of a group; the first sets the next step
  */
 public record StatusProblem(
     Code code,
@@ -26,10 +28,15 @@ public record StatusProblem(
     String text,
     String nextStep,
     Optional<String> label,
-    Optional<String> cause) {
+    Optional<String> cause,
+    List<ResourceFailure> failures) {
+
+  public StatusProblem {
+    failures = List.copyOf(failures);
+  }
 
   public StatusProblem(Code code, Severity severity, String subject, String text, String nextStep) {
-    this(code, severity, subject, text, nextStep, Optional.empty(), Optional.empty());
+    this(code, severity, subject, text, nextStep, Optional.empty(), Optional.empty(), List.of());
   }
 
   public StatusProblem(Code code, Severity severity, String subject, String text) {
@@ -211,9 +218,7 @@ public record StatusProblem(
             + " group starts here; otherwise check the heartbeat links and the"
             + " firewall"),
     GROUP_FAILED(
-        SubjectType.GROUP,
-        "group %s has failed on this node",
-        "fix the cause, then run\nha clear %s"),
+        SubjectType.GROUP, "group %s has failed to start", "fix the cause, then run\nha clear %s"),
     GROUP_BLOCKED(
         SubjectType.GROUP,
         "group %s could not be stopped",
@@ -225,7 +230,7 @@ public record StatusProblem(
         "stop heartbeat on all but one of them, then check the data"),
     MONITOR_FAILED(
         SubjectType.GROUP,
-        "a monitored resource of group %s has failed on this node",
+        "a monitor of group %s has failed",
         "fix the cause, then run\nha clear %s"),
     RESOURCE_UNKNOWN(
         SubjectType.GROUP,
@@ -269,11 +274,15 @@ public record StatusProblem(
     STRAY_RESOURCE(
         SubjectType.GROUP,
         "a resource of group %s runs outside the cluster's control",
-        "stop that copy manually, then check the data; the log of its node names it"),
+        "stop that copy manually, then check the data; to find it, on its node run\nha status"),
     STANDBY_FAILED(
         SubjectType.GROUP,
         "group %s has failed on a node that should be able to take it over",
         "fix the cause on that node, and there run\nha clear %s"),
+    GROUP_UNOWNED(
+        SubjectType.GROUP,
+        "group %s runs, but has no owner yet",
+        "start no second copy; to see what the cluster waits for, run\nha explain %s"),
     GROUP_UNCONFIRMED(
         SubjectType.GROUP,
         "group %s is not confirmed to run",
@@ -308,6 +317,10 @@ public record StatusProblem(
       this.nextStep = nextStep;
     }
 
+    public String summaryFor(String subject) {
+      return summary.replace("%s", subject);
+    }
+
     private String nextStepFor(String subject) {
       return nextStep.replace('\n', ' ').replace("%s", subject);
     }
@@ -323,7 +336,14 @@ public record StatusProblem(
   }
 
   public StatusProblem withCause(String sentence) {
-    return new StatusProblem(code, severity, subject, text, nextStep, label, Optional.of(sentence));
+    return new StatusProblem(
+        code, severity, subject, text, nextStep, label, Optional.of(sentence), failures);
+  }
+
+  /** This problem with at least one failed resource as its reason, and a text that names them. */
+  public StatusProblem withFailures(List<ResourceFailure> found, String newText) {
+    String step = found.getFirst().nextStep(subject).replace('\n', ' ');
+    return new StatusProblem(code, severity, subject, newText, step, label, cause, found);
   }
 
   /** This problem with labels in its sentences; the subject stays, because programs match it. */
@@ -331,16 +351,25 @@ public record StatusProblem(
     Optional<String> own =
         labels.labelOf(subject).filter(_ -> code.subjectType == SubjectType.GROUP);
     String step =
-        nextStep.equals(code.nextStepFor(subject))
-            ? code.nextStepFor(own.orElse(subject))
-            : nextStep;
-    return new StatusProblem(code, severity, subject, labels.applyTo(text), step, own, cause);
+        nextStep.equals(standardStep(subject)) ? standardStep(own.orElse(subject)) : nextStep;
+    return new StatusProblem(
+        code, severity, subject, labels.applyTo(text), step, own, cause, failures);
   }
 
   /** The next step, divided before its command; undivided if another release has worded it. */
   public List<String> nextStepParts() {
-    List<String> parts = code.nextStep.replace("%s", label.orElse(subject)).lines().toList();
+    List<String> parts = standardStepParts(label.orElse(subject));
     return String.join(" ", parts).equals(nextStep) ? parts : List.of(nextStep);
+  }
+
+  private String standardStep(String name) {
+    return String.join(" ", standardStepParts(name));
+  }
+
+  private List<String> standardStepParts(String name) {
+    String step =
+        failures.isEmpty() ? code.nextStep.replace("%s", name) : failures.getFirst().nextStep(name);
+    return step.lines().toList();
   }
 
   /** A sentence without script output, in which only the subject can have arguments. */
@@ -349,7 +378,9 @@ public record StatusProblem(
   }
 
   private String summary(String name) {
-    return cause.orElse(code.summary.replace("%s", name));
+    StringJoiner clauses = new StringJoiner("; ");
+    failures.forEach(it -> clauses.add(it.describe()));
+    return clauses.add(cause.orElse(code.summaryFor(name))).toString();
   }
 
   /**
@@ -365,7 +396,7 @@ public record StatusProblem(
         };
     String shown = label.orElse(name);
     String step =
-        name.equals(subject) || !nextStep.contains(subject) ? nextStep : code.nextStepFor(shown);
-    return new StatusProblem(code, severity, name, summary(shown), step, label, cause);
+        name.equals(subject) || !nextStep.contains(subject) ? nextStep : standardStep(shown);
+    return new StatusProblem(code, severity, name, summary(shown), step, label, cause, failures);
   }
 }
