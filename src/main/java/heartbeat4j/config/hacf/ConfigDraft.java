@@ -1,5 +1,6 @@
 package heartbeat4j.config.hacf;
 
+import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.config.diagnostics.Problems;
 import heartbeat4j.config.diagnostics.Problems.Place;
 import heartbeat4j.config.model.AddressFault;
@@ -161,7 +162,10 @@ public final class ConfigDraft {
         : Guarantee.QUORUM;
   }
 
-  /** The nodes that may take over groups but cannot fence. */
+  /** Other nodes, such as a witness, need nothing that runs or tests the group. */
+public boolean mayRunHere(Group group) { return !witnesses.contains(self) && (group.order().size() == 1 || group.order().contains(self)); }
+
+/** The nodes that may take over groups but cannot fence. */
   public List<NodeName> nodesWithoutFenceDevice() {
     if (isSet(Directive.STONITH)
         || isSet(Directive.FENCE_COMMAND)

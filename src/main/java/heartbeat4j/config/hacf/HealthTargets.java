@@ -80,7 +80,7 @@ public final class HealthTargets {
       if (line.getValue().options().has("timeout")) {
         withTimeout.add(monitor);
       }
-      if (mayRunHere(line.getKey().group())) {
+      if (configDraft.mayRunHere(line.getKey().group())) {
         ApplicationCheckParser.parse(configDraft.hostFacts, line.getValue().options())
             .ifPresent(check -> applicationChecks.put(monitor, check));
       }
@@ -152,12 +152,6 @@ public final class HealthTargets {
               ConfigText.printable(later.target()), earlier.place().line());
     }
     return later;
-  }
-
-  /** Other nodes, such as a witness, need not have the programs that test the group. */
-  private boolean mayRunHere(Group group) {
-    return !configDraft.witnesses.contains(configDraft.self)
-        && (group.order().size() == 1 || group.order().contains(configDraft.self));
   }
 
   private Monitor createMonitor(Monitored line, Target target) {

@@ -88,7 +88,8 @@ public final class AddressReload {
       return false;
     }
     AddressWarnings warnings = new AddressWarnings(host);
-    warnings.check(new Problems(Problems.Mask.NONE).at(0), resource, argument.get());
+    warnings.check(
+        new Problems(Problems.Mask.NONE).at(0), resource, argument.get(), /* mayRunHere= */ true);
     warnings.checkRoutes();
     return warnings.faults().isEmpty();
   }

@@ -34,7 +34,7 @@ final class AddressWarnings {
 
   private final HostFacts host;
   private final List<AddressFault> faults = new ArrayList<>();
-  private final List<FloatingAddress> virtualIps = new ArrayList<>();
+  private final List<FloatingAddress> virtualIps = new ArrayList<>(); private final List<FloatingAddress> ownableIps = new ArrayList<>();
   private final Map<InetAddress, FloatingAddress> firstOccurrences = new HashMap<>();
 
   /** Cached, because an interface lookup is slow on a host with many interfaces. */
@@ -57,7 +57,8 @@ final class AddressWarnings {
     return faults;
   }
 
-  void check(Place place, Resource resource, AddressArgument argument) {
+  /** Checks the address, and this host's network too if its group may run here. */
+void check(Place place, Resource resource, AddressArgument argument, boolean mayRunHere) {
     String text = resource.text();
     if (text.contains(",")) {
       reportMalformed(place, text, "resources are separated by spaces, not by commas");
@@ -76,19 +77,18 @@ final class AddressWarnings {
     virtualIps.add(parsed.get());
     checkNetmask(parsed.get());
     checkIsHostAddress(parsed.get(), ConfigText.quoted(text));
-    checkInterface(place, argument, text);
-    checkDuplicate(parsed.get());
+    checkLabelAndBroadcast(place, argument, text); checkDuplicate(parsed.get()); if (!mayRunHere) { return; } ownableIps.add(parsed.get()); checkInterface(place, argument.interfaceName(), text);
     host.findAddressFilter(resource)
         .ifPresent(filter -> place.warn("%s: %s", ConfigText.quoted(text), filter));
   }
 
   /** Reports a missing script, which may be a mistyped address or address script. */
-  void reportMissingScript(Place place, Resource resource, String finding) {
+  void reportMissingScript(Place place, Resource resource, String finding, boolean mayRunHere) {
     String address = ConfigText.beforeAnyOf("/", resource.text());
     if (LIKE_ADDRESS.matcher(resource.script()).matches()) {
       reportMalformed(
           place, resource.text(), ConfigText.quoted(address) + " is not an IPv4 address");
-    } else if (IpParser.parseV6(address).isPresent()
+    return; } if (!mayRunHere) { return; } if (IpParser.parseV6(address).isPresent()
         || LIKE_ADDRESS_SCRIPT.matcher(resource.script()).matches()) {
       warnAndRecordFault(place, resource, finding, false);
     } else {
@@ -98,8 +98,7 @@ final class AddressWarnings {
 
   /** Without a named interface, a route selects one. Another virtual IP may add that route. */
   void checkRoutes() {
-    List<FloatingAddress> remote =
-        virtualIps.stream()
+    List<FloatingAddress> remote = ownableIps.stream()
             .filter(it -> it.argument().interfaceName().isEmpty())
             .filter(it -> networks.stream().noneMatch(own -> isInSubnet(own, it.address())))
             .toList();
@@ -222,7 +221,7 @@ final class AddressWarnings {
     return Netmasks.isSameNetwork(own.address(), address, own.prefix());
   }
 
-  private void checkInterface(Place place, AddressArgument argument, String text) {
+  private void checkLabelAndBroadcast(Place place, AddressArgument argument, String text) {
     String name = argument.interfaceName();
     String label = name + ":" + argument.label();
     if (!argument.label().isEmpty() && label.length() > LABEL_BYTES_MAX) {
@@ -236,7 +235,9 @@ final class AddressWarnings {
     if (!broadcast.matches("[+-]?") && IpParser.parseInetAton(broadcast).isEmpty()) {
       reportUnusable(place, text, ConfigText.quoted(broadcast) + " is not a broadcast address");
     }
-    if (name.isEmpty() || primaryInterfaceName(name).isPresent()) {
+    }
+
+private void checkInterface(Place place, String name, String text) { if (name.isEmpty() || primaryInterfaceName(name).isPresent()) {
       return;
     }
     List<String> known = networks.stream().map(HostAddress::networkInterface).distinct().toList();

@@ -67,13 +67,12 @@ final class ResourceWarnings {
               + " group; heartbeat4j takes it literally",
           ConfigText.quoted(key));
     }
-    group.resources().forEach(resource -> check(place, resource));
-    checkCapabilities(place, group);
+    boolean mayRunHere = draft.mayRunHere(group); group.resources().forEach(resource -> check(place, resource, mayRunHere)); if (mayRunHere) { checkCapabilities(place, group); }
     checkNfsExportOrder(place, group);
     exclusion.checkGroup(place, group);
   }
 
-  private void check(Place place, Resource resource) {
+  private void check(Place place, Resource resource, boolean mayRunHere) {
     String quotedResource = ConfigText.quoted(resource.text());
     String script = resource.script();
     if (script.endsWith("\\")) {
@@ -85,7 +84,16 @@ final class ResourceWarnings {
       return;
     }
     List<String> missing = prerequisites.describeMissingFiles(resource);
-    missing.forEach(finding -> addresses.reportMissingScript(place, resource, finding));
+    missing.forEach(finding -> addresses.reportMissingScript(place, resource, finding, mayRunHere));
+if (mayRunHere) { checkOnThisHost(place, resource, missing); }
+    reservedIps.warnIfSecondReservedIp(place, resource);
+    if (script.startsWith("IPv6addr") && resource.arguments().size() != 1) {
+      place.warn("%s: \"::\" separates arguments; write the IPv6 address in full", quotedResource);
+    }
+    AddressArgument.of(resource).ifPresent(argument -> addresses.check(place, resource, argument, mayRunHere));
+  }
+
+private void checkOnThisHost(Place place, Resource resource, List<String> missing) { String script = resource.script();
     Optional<String> path = prerequisites.scriptPath(resource);
     if (path.isEmpty()) {
       if (missing.isEmpty() && AgentAdapter.named(script).isEmpty()) {
@@ -103,19 +111,11 @@ final class ResourceWarnings {
       agents.checkParameters(place, resource);
     }
     agents.checkPortblock(place, resource);
-    reservedIps.warnIfSecondReservedIp(place, resource);
-    if (script.startsWith("IPv6addr") && resource.arguments().size() != 1) {
-      place.warn("%s: \"::\" separates arguments; write the IPv6 address in full", quotedResource);
-    }
-    AddressArgument.of(resource).ifPresent(argument -> addresses.check(place, resource, argument));
-  }
+}
 
   /** Each capability is reported once, at the first group that needs it on this node. */
   private void checkCapabilities(Place place, Group group) {
-    boolean listed = group.order().size() == 1 || group.order().contains(draft.self);
-    if (!listed || draft.witnesses.contains(draft.self)) {
-      return;
-    }
+    
     for (Resource resource : group.resources()) {
       for (Capability capability : Capability.neededBy(resource)) {
         if (needed.add(capability) && host.lacksCapability(capability)) {

@@ -1,5 +1,6 @@
 package heartbeat4j.daemon.config;
 
+import heartbeat4j.protocol.model.policy.Policy;
 import heartbeat4j.balancer.config.DirectorExplanation;
 import heartbeat4j.balancer.config.DirectorFileParser;
 import heartbeat4j.balancer.config.ServiceCache;
@@ -68,7 +69,7 @@ public final class DirectorFiles {
   }
 
   /**
-   * Validates all files that exist or are named in haresources.
+   * Validates all files that exist or are named by a group that may run here; a witness needs none.
    *
    * @param live whether these are this host's active files, so that its firewall is checked too
    */
@@ -84,7 +85,8 @@ public final class DirectorFiles {
             .isPresent();
     Map<Path, Boolean> used = new LinkedHashMap<>();
     if (checked instanceof ConfigResult.Accepted accepted) {
-      accepted.configuration().groups().stream()
+      Policy policy = accepted.configuration().policy(); if (policy.quorum().isWitness(policy.self())) { return List.of(); }
+ accepted.configuration().groups().stream().filter(group -> policy.allowedOwners(group).contains(policy.self()))
           .flatMap(group -> group.resources().stream())
           .filter(DirectorFiles::isLoadBalancer)
           .forEach(
