@@ -1,5 +1,10 @@
 package heartbeat4j.live;
 
+import java.io.UncheckedIOException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.nio.file.Files;
+import java.util.stream.Collectors;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -27,7 +32,8 @@ record Trial(Course what, Duration beat, int addresses, boolean idled) {
   /** The event whose outage is measured. */
   enum Course {
     POWER_CUT("power cut of the owner"),
-    SWITCH("planned switch"),
+    /** The README's timing, links and witness against keepalived's defaults. */
+USUAL_POWER_CUT("power cut of the owner with each program's usual setup"), SWITCH("planned switch"),
     CABLE("service cable of the owner pulled"),
     COLD_START("both hosts start");
 
@@ -46,14 +52,14 @@ record Trial(Course what, Duration beat, int addresses, boolean idled) {
     return new Trial(what, beat, addresses, /* idled= */ true);
   }
 
-  /** The products that support this interval; Heartbeat 3 is measured only while young. */
+  /** The products that support this interval; Heartbeat 3 is measured only in a young pair. */
   Set<Product> products() {
-    return !idled && (beat.isZero() || beat.compareTo(HEARTBEATS_MIN) >= 0)
+    return !idled && what != Course.USUAL_POWER_CUT && (beat.isZero() || beat.compareTo(HEARTBEATS_MIN) >= 0)
         ? Set.of(Product.values())
         : Set.of(Product.HEARTBEAT4J, Product.KEEPALIVED);
   }
 
-  Product.Settings settings() {
+  Product.Settings settings() { if (what == Course.USUAL_POWER_CUT) { return new Product.Settings(readmeTiming(), "", virtualIps(), /* witness= */ true); }
     long death = deadtimeMillis();
     String heartbeat =
         beat.isZero()
@@ -65,7 +71,11 @@ record Trial(Course what, Duration beat, int addresses, boolean idled) {
     return new Product.Settings(heartbeat, keepalived, virtualIps());
   }
 
-  List<String> virtualIps() {
+  private static String readmeTiming() {
+ try { return Files.readAllLines(Path.of("README.md")).stream().filter(it -> it.matches("(keepalive|deadtime|initdead) \\w+")).collect(Collectors.joining("\n"));
+ } catch (IOException e) { throw new UncheckedIOException(e); } }
+
+List<String> virtualIps() {
     // The hosts' own addresses end with 5 and 6, the switch's with 254.
     return IntStream.range(0, addresses).mapToObj(i -> "198.51.100." + (PER_NETWORK + i)).toList();
   }
@@ -76,7 +86,7 @@ record Trial(Course what, Duration beat, int addresses, boolean idled) {
   }
 
   @Override
-  public String toString() {
+  public String toString() { if (what == Course.USUAL_POWER_CUT) { return what.text; }
     String times =
         beat.isZero()
             ? "no word about time in the files"

@@ -65,7 +65,7 @@ final class TrialLab implements AutoCloseable {
     client().resetGaps();
     eventAt = Instant.now();
     switch (trial.what()) {
-      case POWER_CUT -> Fault.POWER.inject(owner());
+      case POWER_CUT, USUAL_POWER_CUT -> Fault.POWER.inject(owner());
       case CABLE -> Fault.SERVICE_CUT.inject(owner());
       case SWITCH -> product.handOver(owner());
       case COLD_START -> {
@@ -86,7 +86,7 @@ final class TrialLab implements AutoCloseable {
   /** Undoes the event, so that the first host takes the addresses back. */
   void repair() {
     switch (trial.what()) {
-      case POWER_CUT -> Fault.POWER.repair(owner());
+      case POWER_CUT, USUAL_POWER_CUT -> Fault.POWER.repair(owner());
       case CABLE -> Fault.SERVICE_CUT.repair(owner());
       case SWITCH -> product.takeBack(owner());
       case COLD_START -> throw new IllegalStateException("a cold start needs new hosts");
@@ -102,7 +102,7 @@ final class TrialLab implements AutoCloseable {
       files.put(host.name() + ".console", host.log("console"));
     }
     if (product == Product.HEARTBEAT4J) {
-      files.put("history.json", lab.hosts().getLast().command("ha", "history", "--json").text());
+      files.put("history.json", lab.hosts().get(1).command("ha", "history", "--json").text());
     }
     return files;
   }

@@ -73,6 +73,8 @@ class CheckCommandTest {
                 Nodes          alice (this node), bob, carol (witness)
                 Links          lo: broadcast, port 694
                 Timing         keepalive 1 s, warntime 15 s, deadtime 30 s, initdead 30 s
+                Takeover       30 s after the owner's last heartbeat
+                Time to stop   15 s for the services of an owner that is cut off
                 Failback       on, after 60 s
                 Fence device   none
                 Guarantee      %s

@@ -1,5 +1,6 @@
 package heartbeat4j.config.explain;
 
+import heartbeat4j.protocol.model.policy.GroupMoves;
 import heartbeat4j.config.model.AgentTimeouts;
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.Configuration;
@@ -72,7 +73,7 @@ public final class Explanation {
               + " heartbeat or is confirmed off, unless the cluster already runs");
     }
     lines.add(describeStopFailure());
-    lines.add(LeaseExplanation.of(configuration));
+    lines.addAll(LeaseExplanation.of(configuration));
     lines.add(LeaseExplanation.describeRestart(configuration));
     lines.add("virtual IPs: " + configuration.addressRules());
     HealthExplanation.describeLinkTracking(configuration).ifPresent(lines::add);
@@ -170,7 +171,7 @@ public final class Explanation {
         describeTime(
             Directive.DEADTIME,
             timing.deadtime(),
-            "silence after which a node is declared dead and its groups fail over"),
+            "silence after which a node is declared dead"),
         describeTime(Directive.INITDEAD, timing.initdead(), "deadtime while this node starts"));
   }
 
@@ -204,14 +205,15 @@ public final class Explanation {
     };
   }
 
-  /** Empty unless some node is the preferred node of several groups. */
+  /** Empty unless there are several nodes and several groups. */
   private Optional<String> describeGroupMoves() {
-    long preferredNodeCount =
-        configuration.groups().stream().map(Group::preferredNode).distinct().count();
-    if (configuration.nodes().size() < 2 || preferredNodeCount == configuration.groups().size()) {
+    
+    if (configuration.nodes().size() < 2 || configuration.groups().size() < 2) {
       return Optional.empty();
     }
-    boolean pair = configuration.nodes().size() == 2;
+    if (configuration.groups().stream().map(Group::preferredNode).distinct().count() == configuration.groups().size()) {
+return Optional.of("groups_move %s: no effect, because each group prefers a different node".formatted(configuration.groupMoves() == GroupMoves.ALONE ? "alone" : "together")); }
+boolean pair = configuration.nodes().size() == 2;
     return Optional.of(
         switch (configuration.groupMoves()) {
           case ALONE ->
@@ -377,7 +379,7 @@ public final class Explanation {
     values.put("keepalive_ms", timing.keepalive().toMillis());
     values.put("warntime_ms", timing.warntime().toMillis());
     values.put("deadtime_ms", timing.deadtime().toMillis());
-    values.put("initdead_ms", timing.initdead().toMillis());
+    values.put("initdead_ms", timing.initdead().toMillis()); if (configuration.nodes().size() > 1) { TakeoverTimes times = new TakeoverTimes(configuration); values.put("takeover_ms", times.takeover().toMillis()); times.stop().ifPresent(it -> values.put("time_to_stop_ms", it.toMillis())); }
     values.put("auto_failback", configuration.failback().name().toLowerCase(Locale.ROOT));
     values.put("guarantee", configuration.guarantee().name().toLowerCase(Locale.ROOT));
     values.put(

@@ -1,5 +1,7 @@
 package heartbeat4j.config.explain;
 
+import java.util.OptionalInt;
+import java.util.List;
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.Configuration;
 import heartbeat4j.protocol.model.policy.AddressLease;
@@ -14,30 +16,24 @@ final class LeaseExplanation {
 
   private LeaseExplanation() {}
 
-  static String of(Configuration configuration) {
-    Timing timing = configuration.timing();
-    AddressLease lease = configuration.lease();
-    String withoutProbe =
-        lease.effectiveSeconds(timing).stream()
-            .mapToObj(seconds -> describeLease(seconds, timing))
-            .findFirst()
-            .orElseGet(() -> describeNoLease(lease, timing));
-    boolean probes = configuration.addressRules().probe().isPresent();
-    return "address_lease: "
-        + lease.effectiveSeconds(timing, probes).stream()
-            .filter(_ -> probes)
-            .mapToObj(seconds -> describeWithProbe(seconds) + withoutProbe)
-            .findFirst()
-            .orElse(withoutProbe);
-  }
+static List<String> of(Configuration configuration) {
+ Timing timing = configuration.timing();
+ AddressLease lease = configuration.lease();
+ OptionalInt unprobed = lease.effectiveSeconds(timing);
+ OptionalInt probed = lease.effectiveSeconds(timing, /* peersProbe= */ true);
+ if (configuration.addressRules().probe().isEmpty() || probed.isEmpty()) {
+  return List.of("address_lease: " + (unprobed.isPresent() ? describeLease(unprobed.getAsInt(), timing) : describeNoLease(lease, timing)));
+ }
+ String usual = "address_lease: %d s; if this daemon hangs or is killed, its virtual IPs then expire".formatted(probed.getAsInt());
+ // Heartbeat 3 probes for no address, and can be the peer only in a pair.
+ return configuration.nodes().size() == 2 ? List.of(usual, "address_lease with a Heartbeat 3 peer: " + describeWithHeartbeat3(unprobed, timing)) : List.of(usual);
+}
 
-  private static String describeWithProbe(int seconds) {
-    String text =
-        "%d s; if this daemon hangs or is killed, its virtual IPs expire after that"
-            + " time, and a heartbeat4j peer takes them over once its probes get no"
-            + " reply. With a peer that does not probe, such as Heartbeat 3: ";
-    return text.formatted(seconds);
-  }
+private static String describeWithHeartbeat3(OptionalInt seconds, Timing timing) {
+ if (seconds.isEmpty()) { return "none, because deadtime is too short"; }
+ Duration overlap = AddressLease.worstCaseExpiryDelay(seconds.getAsInt()).minus(timing.deadtime());
+ return seconds.getAsInt() + " s" + (overlap.isPositive() ? "; both nodes can have a virtual IP for up to " + ConfigText.formatDuration(overlap.toMillis()) : "");
+}
 
   /** Describes how long a planned restart may take without a failover. */
   static String describeRestart(Configuration configuration) {

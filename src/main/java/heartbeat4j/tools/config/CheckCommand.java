@@ -1,5 +1,8 @@
 package heartbeat4j.tools.config;
 
+import java.util.concurrent.locks.LockSupport;
+import heartbeat4j.protocol.model.status.HelperStatus;
+import java.time.Duration;
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import heartbeat4j.config.ConfigResult;
@@ -54,6 +57,11 @@ public final class CheckCommand implements Callable<Integer> {
   static final int NOT_PERMITTED = 4;
   static final int INVALID = 5;
   static final int WARNED = 6;
+
+/** A daemon validates unusable files again every 5 s; these polls cover that time. */
+private static final int REVALIDATION_POLLS = 14;
+
+private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
   @Option(
       names = "--dir",
@@ -132,8 +140,7 @@ public final class CheckCommand implements Callable<Integer> {
       List<Problem> all = new ArrayList<>(problems);
       balancers.forEach(balancer -> all.addAll(balancer.problems()));
       ProblemDigest.of(all).forEach(out::println);
-      daemon.stream()
-          .flatMap(CheckCommand::runtimeProblems)
+      boolean valid = exitCode(problems, balancers) != INVALID; daemon.map(it -> valid ? awaitRevalidation(it) : it).stream().flatMap(CheckCommand::runtimeProblems)
           .forEach(problem -> out.println("running now: " + problem));
       printSummary(out, result, files.keysKnown(), balancers);
       FreshInstallation.hint(directory)
@@ -164,7 +171,19 @@ public final class CheckCommand implements Callable<Integer> {
     };
   }
 
-  private static boolean hasHeartbeat3Peer(StatusDocument document) {
+  /** Gives the daemon time to notice a repair, so that it does not contradict the verdict. */
+private static StatusDocument awaitRevalidation(StatusDocument first) {
+ StatusDocument status = first;
+ for (int i = 0; i < REVALIDATION_POLLS && rejectsFiles(status); i++) {
+  LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+  status = queryStatus().orElse(status);
+ }
+ return status;
+}
+
+private static boolean rejectsFiles(StatusDocument document) { return document.helpers().stream().anyMatch(it -> it.state().is(HelperStatus.UNUSABLE)); }
+
+private static boolean hasHeartbeat3Peer(StatusDocument document) {
     return document.nodes().stream()
         .flatMap(peer -> peer.version().stream())
         .anyMatch(Heartbeat3Notes::areRelevantTo);
