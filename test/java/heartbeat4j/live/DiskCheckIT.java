@@ -11,7 +11,8 @@ import org.junit.jupiter.api.Test;
 /** A daemon notices by itself that its next start would fail, and that the cause is repaired. */
 @LabTest
 class DiskCheckIT {
-  private static final String READABLE = "rw-r--r--"; private static final String ERROR_IN_HA_CF = "ha.cf has an error in line 1";
+  private static final String READABLE = "rw-r--r--";
+  private static final String ERROR_IN_HA_CF = "ha.cf has an error in line 1";
 
   @Test
   void brokenFilesAndAFullStateDirectoryAreReportedUntilTheyAreRepaired() {
@@ -38,9 +39,9 @@ class DiskCheckIT {
 
       sandbox.write("etc/ha.cf", READABLE, haCf);
       sandbox.run("rm", disk + "/filler").mustSucceed();
-String check = sandbox.command("ha", "check").text();
-assertTrue(check.contains(": valid: 0 errors"), check);
-assertFalse(check.contains(ERROR_IN_HA_CF), check);
+      String check = sandbox.command("ha", "check").text();
+      assertTrue(check.contains(": valid: 0 errors"), check);
+      assertFalse(check.contains(ERROR_IN_HA_CF), check);
 
       sandbox.awaitLog("The state directory is writable again");
       awaitStatus(sandbox, "configuration_invalid", false);

@@ -40,7 +40,7 @@ class HistoryIT {
         "ms  acquiring group " + GROUP + " from secondary \\(node failure\\)",
         "ms  started " + GROUP,
         "ms  announced " + GROUP,
-        "=> takeover of .* \\(detect \\d+, fence \\d+, start \\d+, announce \\d+\\)"
+        "=> takeover of .* \\(detect \\d+, fence \\d+(, wait \\d+)?, start \\d+[,)]"
       };
       String text = awaitHistory(primary, Cluster.FLOATING, failover);
       assertTrue(text.contains("Missing: secondary: it is down or unreachable"), text);
@@ -86,7 +86,7 @@ class HistoryIT {
           "primary .* ms  stopped " + GROUP,
           "secondary .* ms  acquiring group " + GROUP,
           "secondary .* ms  started Svc::p",
-          "=> takeover of .* from primary to secondary took \\d+ ms \\(stop \\d+, start");
+          "=> takeover of .* from primary to secondary took \\d+ ms \\(stop \\d+(, wait \\d+)?, start");
     }
     awaitOutput(primary, List.of("history", "--json"), "group_released[^}]*duration_ms\":0");
     awaitGroupsRunning(primary);

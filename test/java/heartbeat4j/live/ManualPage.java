@@ -22,7 +22,7 @@ public record ManualPage(String name, List<String> lines) {
       Pattern.compile(
           "\\d{4}-\\d\\d-\\d\\d \\d\\d:\\d\\d:\\d\\d(\\.\\d+)?"
               + "|\\b\\d+(\\.\\d+)? (ms|s|min)\\b( \\d+ s\\b)?"
-              + "|(?<=\\b(detect|start|announce) )\\d+(?=[,)])");
+              + "|(?<=\\b(detect|wait|start) )\\d+(?=[,)])");
 
   /** A state that "--wait" prints only if one of its polls happens to see it. */
   private static final Pattern PASSING_STATE =

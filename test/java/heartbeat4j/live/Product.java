@@ -20,7 +20,9 @@ enum Product {
   private static final String KEEPALIVED_PROGRAM = "/usr/sbin/keepalived";
   private static final String KEEPALIVED_FILE = "/etc/ha.d/keepalived.conf";
   private static final Path SCRIPTS = Path.of("resources.d");
-  private static final String READABLE = "rw-r--r--"; private static final String WITNESS_AND_LINKS = "witness witness\nucast eth0 198.51.100.5\nucast eth0 198.51.100.6\nucast eth0 198.51.100.7";
+  private static final String READABLE = "rw-r--r--";
+  private static final String WITNESS_AND_LINKS =
+      "witness witness\nucast eth0 198.51.100.5\nucast eth0 198.51.100.6\nucast eth0 198.51.100.7";
   private static final Set<String> UNSETTLED_STATES = Set.of("transition", "");
 
   private final String title;
@@ -38,12 +40,19 @@ enum Product {
    * @param keepalived the timing directives of keepalived.conf
    * @param addresses the virtual IPs, each of which can move independently
    * @param witness heartbeat4j gets a third host as its witness, and sends unicast on eth0
-*/ record Settings(String heartbeat, String keepalived, List<String> addresses, boolean witness) {
-Settings(String heartbeat, String keepalived, List<String> addresses) { this(heartbeat, keepalived, addresses, /* witness= */ false); } }
+   */
+  record Settings(String heartbeat, String keepalived, List<String> addresses, boolean witness) {
+    Settings(String heartbeat, String keepalived, List<String> addresses) {
+      this(heartbeat, keepalived, addresses, /* witness= */ false);
+    }
+  }
 
   /** The hosts with their files; nothing runs yet. */
   Lab build(Settings settings) {
-    Lab lab = this == HEARTBEAT4J && settings.witness() ? Lab.build(pair, 2, "primary", "secondary", "witness") : Lab.build(pair, 2, "primary", "secondary");
+    Lab lab =
+        this == HEARTBEAT4J && settings.witness()
+            ? Lab.build(pair, 2, "primary", "secondary", "witness")
+            : Lab.build(pair, 2, "primary", "secondary");
     for (LabHost host : lab.hosts()) {
       switch (this) {
         case HEARTBEAT4J -> writeHeartbeat(host, settings);
@@ -73,7 +82,8 @@ Settings(String heartbeat, String keepalived, List<String> addresses) { this(hea
                 %s
                 """
             .formatted(
-                settings.heartbeat(), settings.witness() ? WITNESS_AND_LINKS : "bcast eth1",
+                settings.heartbeat(),
+                settings.witness() ? WITNESS_AND_LINKS : "bcast eth1",
                 // Benchmarks move groups more often than flap damping allows.
                 host.program() == Program.JAVA ? "flap_damping off" : ""));
     host.write("ha.d/authkeys", "rw-------", "auth 1\n1 sha1 only-a-benchmark\n");

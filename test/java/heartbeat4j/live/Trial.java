@@ -1,13 +1,13 @@
 package heartbeat4j.live;
 
-import java.io.UncheckedIOException;
 import java.io.IOException;
-import java.nio.file.Path;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
-import java.util.stream.Collectors;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -33,7 +33,8 @@ record Trial(Course what, Duration beat, int addresses, boolean idled) {
   enum Course {
     POWER_CUT("power cut of the owner"),
     /** The README's timing, links and witness against keepalived's defaults. */
-USUAL_POWER_CUT("power cut of the owner with each program's usual setup"), SWITCH("planned switch"),
+    USUAL_POWER_CUT("power cut of the owner with each program's usual setup"),
+    SWITCH("planned switch"),
     CABLE("service cable of the owner pulled"),
     COLD_START("both hosts start");
 
@@ -54,12 +55,17 @@ USUAL_POWER_CUT("power cut of the owner with each program's usual setup"), SWITC
 
   /** The products that support this interval; Heartbeat 3 is measured only in a young pair. */
   Set<Product> products() {
-    return !idled && what != Course.USUAL_POWER_CUT && (beat.isZero() || beat.compareTo(HEARTBEATS_MIN) >= 0)
+    return !idled
+            && what != Course.USUAL_POWER_CUT
+            && (beat.isZero() || beat.compareTo(HEARTBEATS_MIN) >= 0)
         ? Set.of(Product.values())
         : Set.of(Product.HEARTBEAT4J, Product.KEEPALIVED);
   }
 
-  Product.Settings settings() { if (what == Course.USUAL_POWER_CUT) { return new Product.Settings(readmeTiming(), "", virtualIps(), /* witness= */ true); }
+  Product.Settings settings() {
+    if (what == Course.USUAL_POWER_CUT) {
+      return new Product.Settings(readmeTiming(), "", virtualIps(), /* witness= */ true);
+    }
     long death = deadtimeMillis();
     String heartbeat =
         beat.isZero()
@@ -72,10 +78,16 @@ USUAL_POWER_CUT("power cut of the owner with each program's usual setup"), SWITC
   }
 
   private static String readmeTiming() {
- try { return Files.readAllLines(Path.of("README.md")).stream().filter(it -> it.matches("(keepalive|deadtime|initdead) \\w+")).collect(Collectors.joining("\n"));
- } catch (IOException e) { throw new UncheckedIOException(e); } }
+    try {
+      return Files.readAllLines(Path.of("README.md")).stream()
+          .filter(it -> it.matches("(keepalive|deadtime|initdead) \\w+"))
+          .collect(Collectors.joining("\n"));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
 
-List<String> virtualIps() {
+  List<String> virtualIps() {
     // The hosts' own addresses end with 5 and 6, the switch's with 254.
     return IntStream.range(0, addresses).mapToObj(i -> "198.51.100." + (PER_NETWORK + i)).toList();
   }
@@ -86,7 +98,10 @@ List<String> virtualIps() {
   }
 
   @Override
-  public String toString() { if (what == Course.USUAL_POWER_CUT) { return what.text; }
+  public String toString() {
+    if (what == Course.USUAL_POWER_CUT) {
+      return what.text;
+    }
     String times =
         beat.isZero()
             ? "no word about time in the files"

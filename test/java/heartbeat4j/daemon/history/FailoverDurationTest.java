@@ -70,6 +70,21 @@ class FailoverDurationTest {
   }
 
   @Test
+  void nodeFailureDirectlyAfterAPlannedMoveIsTimedFromTheLastHeartbeat() {
+    stay("a", GroupState.RUNNING, 9000);
+    release("a", OPERATOR);
+    stay("a", GroupState.STOPPING, 1500);
+    acquire("b", "a", OPERATOR);
+    stay("b", GroupState.STARTING, 5600);
+    die("b", "a");
+    stay("b", GroupState.UNKNOWN, 1000);
+    start("a", "b", NODE_FAILURE);
+
+    assertDuration(4100, EventKind.LAST_HEARTBEAT);
+    assertEquals("{DETECT=3000, WAIT=1000, START=100}", "" + last(events).partDurations());
+  }
+
+  @Test
   void takeoverByAThirdNodeIsTimedFromTheFirstOwnersLastHeartbeat() {
     stay("a", GroupState.RUNNING, 9000);
     die("a", "b");
@@ -122,6 +137,9 @@ class FailoverDurationTest {
     assertEquals(firstStep, merged.steps().getFirst().event().kind());
     assertEquals(expected, merged.durationMillis());
     assertEquals(expected, local.durationMillis());
+    for (Failover failover : List.of(merged, local)) {
+      assertEquals(expected, failover.partDurations().values().stream().mapToLong(it -> it).sum());
+    }
   }
 
   private static Failover last(List<TimedEvent> events) {

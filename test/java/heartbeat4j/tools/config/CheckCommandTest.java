@@ -99,24 +99,28 @@ class CheckCommandTest {
     assertFalse(out.toString().contains("secret"), out.toString());
   }
 
-  @Test void nodeThatCannotOwnAGroupIsNotWarnedAboutWhatItLacks() throws IOException {
- for (String role : List.of("witness", "node")) {
-  write(HA_CF + "auto_failback off\n" + role + " carol\nmonitor webshop\n");
-  Files.writeString(directory.resolve("haresources"), "alice,bob 192.0.2.10/24/absent0 webshop director::absent.cf\n");
+  @Test
+  void nodeThatCannotOwnAGroupIsNotWarnedAboutWhatItLacks() throws IOException {
+    for (String role : List.of("witness", "node")) {
+      write(HA_CF + "auto_failback off\n" + role + " carol\nmonitor webshop\n");
+      Files.writeString(
+          directory.resolve("haresources"),
+          "alice,bob 192.0.2.10/24/absent0 webshop director::absent.cf\n");
 
-  assertEquals(0, check("--node", "carol", "--strict"), out.toString());
-  assertEquals(CheckCommand.WARNED, check("--node", "bob", "--strict"), out.toString());
- }
-}
+      assertEquals(0, check("--node", "carol", "--strict"), out.toString());
+      assertEquals(CheckCommand.WARNED, check("--node", "bob", "--strict"), out.toString());
+    }
+  }
 
-@Test void witnessStillRejectsAMalformedAddress() throws IOException {
-  write(HA_CF + "witness carol\n");
-  Files.writeString(directory.resolve("haresources"), "alice 192.0.2/24\n");
+  @Test
+  void witnessStillRejectsAMalformedAddress() throws IOException {
+    write(HA_CF + "witness carol\n");
+    Files.writeString(directory.resolve("haresources"), "alice 192.0.2/24\n");
 
-  assertEquals(CheckCommand.INVALID, check("--node", "carol"), out.toString());
-}
+    assertEquals(CheckCommand.INVALID, check("--node", "carol"), out.toString());
+  }
 
-@Test
+  @Test
   void summaryListsTheServicesWithoutAMonitor() throws IOException {
     write(HA_CF);
 

@@ -77,7 +77,8 @@ class HistoryViewTest {
         "1970-01-01 00:00:00.000  bob        +0 ms  outage of group 10.0.0.1 began",
         lines.getFirst());
     assertEquals(
-        "  => takeover of 10.0.0.1 from alice to bob took 1250 ms (start 250)", lines.getLast());
+        "  => takeover of 10.0.0.1 from alice to bob took 1250 ms (earlier 1000, start 250)",
+        lines.getLast());
   }
 
   private static List<String> lastMove(EventKind kind, String reason) {
@@ -168,7 +169,7 @@ class HistoryViewTest {
             + ("'events':[{" + acquired + ",{" + running + "],")
             + "'failovers':[{'time':'1970-01-01T00:00:01Z','group':'10.0.0.1',"
             + "'from':'alice','to':'bob','reason':'operator','outcome':'ok',"
-            + "'duration_ms':250,'phases_ms':{'start':250},'steps':["
+            + "'duration_ms':250,'phases_ms':{'start':250},'parts_ms':{'start':250},'steps':["
             + ("{'offset_ms':0," + acquired + ",{'offset_ms':250," + running + "]}]}"),
         out.toString().replace('"', '\''));
   }

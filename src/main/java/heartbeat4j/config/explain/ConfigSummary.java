@@ -33,7 +33,12 @@ public final class ConfigSummary {
     table.addRow("Nodes", String.join(", ", nodes));
     table.addRows(
         "Links", configuration.media().stream().map(ConfigSummary::formatMedium).toList());
-    table.addRow("Timing", formatTiming(configuration.timing())); if (nodes.size() > 1) { TakeoverTimes times = new TakeoverTimes(configuration); table.addRow("Takeover", times.describeTakeover()); table.addRow("Time to stop", times.describeStop()); }
+    table.addRow("Timing", formatTiming(configuration.timing()));
+    if (nodes.size() > 1) {
+      TakeoverTimes times = new TakeoverTimes(configuration);
+      table.addRow("Takeover", times.describeTakeover());
+      table.addRow("Time to stop", times.describeStop());
+    }
     table.addRow("Failback", formatFailback(configuration));
     table.addRow(
         "Fence device",

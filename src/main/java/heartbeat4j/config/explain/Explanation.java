@@ -1,6 +1,5 @@
 package heartbeat4j.config.explain;
 
-import heartbeat4j.protocol.model.policy.GroupMoves;
 import heartbeat4j.config.model.AgentTimeouts;
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.Configuration;
@@ -11,6 +10,7 @@ import heartbeat4j.config.model.PublicNames;
 import heartbeat4j.config.secrets.MessageMasker;
 import heartbeat4j.config.syntax.ValueParser;
 import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.policy.GroupMoves;
 import heartbeat4j.protocol.model.policy.ResourceTimeout;
 import heartbeat4j.protocol.model.policy.ScriptLimits;
 import heartbeat4j.protocol.model.policy.Timing;
@@ -169,9 +169,7 @@ public final class Explanation {
         describeTime(
             Directive.WARNTIME, timing.warntime(), "silence after which a warning is logged"),
         describeTime(
-            Directive.DEADTIME,
-            timing.deadtime(),
-            "silence after which a node is declared dead"),
+            Directive.DEADTIME, timing.deadtime(), "silence after which a node is declared dead"),
         describeTime(Directive.INITDEAD, timing.initdead(), "deadtime while this node starts"));
   }
 
@@ -207,13 +205,17 @@ public final class Explanation {
 
   /** Empty unless there are several nodes and several groups. */
   private Optional<String> describeGroupMoves() {
-    
+
     if (configuration.nodes().size() < 2 || configuration.groups().size() < 2) {
       return Optional.empty();
     }
-    if (configuration.groups().stream().map(Group::preferredNode).distinct().count() == configuration.groups().size()) {
-return Optional.of("groups_move %s: no effect, because each group prefers a different node".formatted(configuration.groupMoves() == GroupMoves.ALONE ? "alone" : "together")); }
-boolean pair = configuration.nodes().size() == 2;
+    if (configuration.groups().stream().map(Group::preferredNode).distinct().count()
+        == configuration.groups().size()) {
+      return Optional.of(
+          "groups_move %s: no effect, because each group prefers a different node"
+              .formatted(configuration.groupMoves() == GroupMoves.ALONE ? "alone" : "together"));
+    }
+    boolean pair = configuration.nodes().size() == 2;
     return Optional.of(
         switch (configuration.groupMoves()) {
           case ALONE ->
@@ -379,7 +381,12 @@ boolean pair = configuration.nodes().size() == 2;
     values.put("keepalive_ms", timing.keepalive().toMillis());
     values.put("warntime_ms", timing.warntime().toMillis());
     values.put("deadtime_ms", timing.deadtime().toMillis());
-    values.put("initdead_ms", timing.initdead().toMillis()); if (configuration.nodes().size() > 1) { TakeoverTimes times = new TakeoverTimes(configuration); values.put("takeover_ms", times.takeover().toMillis()); times.stop().ifPresent(it -> values.put("time_to_stop_ms", it.toMillis())); }
+    values.put("initdead_ms", timing.initdead().toMillis());
+    if (configuration.nodes().size() > 1) {
+      TakeoverTimes times = new TakeoverTimes(configuration);
+      values.put("takeover_ms", times.takeover().toMillis());
+      times.stop().ifPresent(it -> values.put("time_to_stop_ms", it.toMillis()));
+    }
     values.put("auto_failback", configuration.failback().name().toLowerCase(Locale.ROOT));
     values.put("guarantee", configuration.guarantee().name().toLowerCase(Locale.ROOT));
     values.put(

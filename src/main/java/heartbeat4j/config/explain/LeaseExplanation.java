@@ -1,12 +1,12 @@
 package heartbeat4j.config.explain;
 
-import java.util.OptionalInt;
-import java.util.List;
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.Configuration;
 import heartbeat4j.protocol.model.policy.AddressLease;
 import heartbeat4j.protocol.model.policy.Timing;
 import java.time.Duration;
+import java.util.List;
+import java.util.OptionalInt;
 
 /** Describes the lease of virtual IPs, and how long two nodes can hold the same one without it. */
 final class LeaseExplanation {
@@ -16,24 +16,42 @@ final class LeaseExplanation {
 
   private LeaseExplanation() {}
 
-static List<String> of(Configuration configuration) {
- Timing timing = configuration.timing();
- AddressLease lease = configuration.lease();
- OptionalInt unprobed = lease.effectiveSeconds(timing);
- OptionalInt probed = lease.effectiveSeconds(timing, /* peersProbe= */ true);
- if (configuration.addressRules().probe().isEmpty() || probed.isEmpty()) {
-  return List.of("address_lease: " + (unprobed.isPresent() ? describeLease(unprobed.getAsInt(), timing) : describeNoLease(lease, timing)));
- }
- String usual = "address_lease: %d s; if this daemon hangs or is killed, its virtual IPs then expire".formatted(probed.getAsInt());
- // Heartbeat 3 probes for no address, and can be the peer only in a pair.
- return configuration.nodes().size() == 2 ? List.of(usual, "address_lease with a Heartbeat 3 peer: " + describeWithHeartbeat3(unprobed, timing)) : List.of(usual);
-}
+  static List<String> of(Configuration configuration) {
+    Timing timing = configuration.timing();
+    AddressLease lease = configuration.lease();
+    OptionalInt unprobed = lease.effectiveSeconds(timing);
+    OptionalInt probed = lease.effectiveSeconds(timing, /* peersProbe= */ true);
+    if (configuration.addressRules().probe().isEmpty() || probed.isEmpty()) {
+      return List.of(
+          "address_lease: "
+              + (unprobed.isPresent()
+                  ? describeLease(unprobed.getAsInt(), timing)
+                  : describeNoLease(lease, timing)));
+    }
+    String usual =
+        "address_lease: %d s; if this daemon hangs or is killed, its virtual IPs then expire"
+            .formatted(probed.getAsInt());
+    // Heartbeat 3 probes for no address, and can be the peer only in a pair.
+    return configuration.nodes().size() == 2
+        ? List.of(
+            usual,
+            "address_lease with a Heartbeat 3 peer: " + describeWithHeartbeat3(unprobed, timing))
+        : List.of(usual);
+  }
 
-private static String describeWithHeartbeat3(OptionalInt seconds, Timing timing) {
- if (seconds.isEmpty()) { return "none, because deadtime is too short"; }
- Duration overlap = AddressLease.worstCaseExpiryDelay(seconds.getAsInt()).minus(timing.deadtime());
- return seconds.getAsInt() + " s" + (overlap.isPositive() ? "; both nodes can have a virtual IP for up to " + ConfigText.formatDuration(overlap.toMillis()) : "");
-}
+  private static String describeWithHeartbeat3(OptionalInt seconds, Timing timing) {
+    if (seconds.isEmpty()) {
+      return "none, because deadtime is too short";
+    }
+    Duration overlap =
+        AddressLease.worstCaseExpiryDelay(seconds.getAsInt()).minus(timing.deadtime());
+    return seconds.getAsInt()
+        + " s"
+        + (overlap.isPositive()
+            ? "; both nodes can have a virtual IP for up to "
+                + ConfigText.formatDuration(overlap.toMillis())
+            : "");
+  }
 
   /** Describes how long a planned restart may take without a failover. */
   static String describeRestart(Configuration configuration) {

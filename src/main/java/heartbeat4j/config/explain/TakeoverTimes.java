@@ -1,15 +1,15 @@
 package heartbeat4j.config.explain;
 
+import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.config.model.Configuration;
 import heartbeat4j.config.model.Guarantee;
 import heartbeat4j.protocol.model.Durations;
 import heartbeat4j.protocol.model.policy.AddressLease;
-import heartbeat4j.protocol.model.policy.WatchdogTiming;
-import heartbeat4j.protocol.model.policy.VoteLease;
 import heartbeat4j.protocol.model.policy.Policy;
-import heartbeat4j.config.model.ConfigText;
-import heartbeat4j.config.model.Configuration;
-import java.util.Optional;
+import heartbeat4j.protocol.model.policy.VoteLease;
+import heartbeat4j.protocol.model.policy.WatchdogTiming;
 import java.time.Duration;
+import java.util.Optional;
 
 /** Derives the time of a takeover, and the time that services have to stop before it. */
 final class TakeoverTimes {
@@ -26,14 +26,20 @@ final class TakeoverTimes {
     if (isFenced()) {
       return policy.timing().deadtime();
     }
-    Duration wait = policy.quorum().selfFence() ? WatchdogTiming.of(policy.timing()).takeoverWait() : VoteLease.timeoutOf(policy);
+    Duration wait =
+        policy.quorum().selfFence()
+            ? WatchdogTiming.of(policy.timing()).takeoverWait()
+            : VoteLease.timeoutOf(policy);
     return Durations.longer(wait, leaseExpiry());
   }
 
   /** A node that does not probe for addresses waits for their lease instead. */
   private Duration leaseExpiry() {
-    return policy.lease().effectiveSeconds(policy.timing()).stream().filter(_ -> !policy.probesAddresses())
-        .mapToObj(AddressLease::worstCaseExpiryDelay).findFirst().orElse(Duration.ZERO);
+    return policy.lease().effectiveSeconds(policy.timing()).stream()
+        .filter(_ -> !policy.probesAddresses())
+        .mapToObj(AddressLease::worstCaseExpiryDelay)
+        .findFirst()
+        .orElse(Duration.ZERO);
   }
 
   /** The time for the stops of an owner that is cut off; empty if it is fenced or does not stop. */
@@ -42,7 +48,8 @@ final class TakeoverTimes {
       return Optional.of(Duration.ofSeconds(WatchdogTiming.of(policy.timing()).timeoutSeconds()));
     }
     return !isFenced() && configuration.guarantee() != Guarantee.PLAIN_PAIR
-        ? Optional.of(Durations.divide(policy.enforcedVoteTimeout(), 2)) : Optional.empty();
+        ? Optional.of(Durations.divide(policy.enforcedVoteTimeout(), 2))
+        : Optional.empty();
   }
 
   String describeTakeover() {
@@ -56,13 +63,17 @@ final class TakeoverTimes {
     if (takeover().equals(leaseExpiry())) {
       return text + ", when its address lease has expired";
     }
-    return policy.quorum().selfFence() ? text + ", when its watchdog has reset it"
-      : text + "; with keepalive %dms, it would be deadtime".formatted(VoteLease.longestKeepaliveFor(policy.timing().deadtime()).toMillis());
+    return policy.quorum().selfFence()
+        ? text + ", when its watchdog has reset it"
+        : text
+            + "; with keepalive %dms, it would be deadtime"
+                .formatted(VoteLease.longestKeepaliveFor(policy.timing().deadtime()).toMillis());
   }
 
   String describeStop() {
     if (stop().isEmpty()) {
-      return "not limited by a takeover: an owner that is cut off " + (isFenced() ? "is fenced" : "keeps its services running");
+      return "not limited by a takeover: an owner that is cut off "
+          + (isFenced() ? "is fenced" : "keeps its services running");
     }
     String text = format(stop().orElseThrow()) + " for the services of an owner that is cut off";
     return policy.quorum().selfFence() ? "about " + text + "; then its watchdog resets it" : text;

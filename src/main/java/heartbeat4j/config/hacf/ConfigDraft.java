@@ -1,6 +1,5 @@
 package heartbeat4j.config.hacf;
 
-import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.config.diagnostics.Problems;
 import heartbeat4j.config.diagnostics.Problems.Place;
 import heartbeat4j.config.model.AddressFault;
@@ -16,6 +15,7 @@ import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.policy.AddressLease;
 import heartbeat4j.protocol.model.policy.Failback;
 import heartbeat4j.protocol.model.policy.FlapLimit;
+import heartbeat4j.protocol.model.resource.Group;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
@@ -163,9 +163,11 @@ public final class ConfigDraft {
   }
 
   /** Other nodes, such as a witness, need nothing that runs or tests the group. */
-public boolean mayRunHere(Group group) { return !witnesses.contains(self) && (group.order().size() == 1 || group.order().contains(self)); }
+  public boolean mayRunHere(Group group) {
+    return !witnesses.contains(self) && (group.order().size() == 1 || group.order().contains(self));
+  }
 
-/** The nodes that may take over groups but cannot fence. */
+  /** The nodes that may take over groups but cannot fence. */
   public List<NodeName> nodesWithoutFenceDevice() {
     if (isSet(Directive.STONITH)
         || isSet(Directive.FENCE_COMMAND)

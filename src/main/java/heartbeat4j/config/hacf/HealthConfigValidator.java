@@ -65,7 +65,8 @@ final class HealthConfigValidator {
           noteIfOneFailureSuffices(
               line.place(), "track_script " + name, script.interval(), line.fall());
       case Probe.Interface trackedInterface -> {
-        if (!draft.witnesses.contains(draft.self) && draft.hostFacts.networkInterface(trackedInterface.name()).isEmpty()) {
+        if (!draft.witnesses.contains(draft.self)
+            && draft.hostFacts.networkInterface(trackedInterface.name()).isEmpty()) {
           line.place()
               .warn(
                   "track_interface: there is no interface %s now; the check"
@@ -104,7 +105,8 @@ final class HealthConfigValidator {
                 subject, ConfigText.quoted(resource.text()));
       }
       Optional<String> text = draft.hostFacts.readResourceScript(resource.script());
-      if (draft.mayRunHere(group) && text.filter(script -> lacksStatusAction(draft.hostFacts, script)).isPresent()) {
+      if (draft.mayRunHere(group)
+          && text.filter(script -> lacksStatusAction(draft.hostFacts, script)).isPresent()) {
         line.place()
             .warn(
                 "%s: the script %s has no \"status\" action; add one that exits"

@@ -34,7 +34,8 @@ final class AddressWarnings {
 
   private final HostFacts host;
   private final List<AddressFault> faults = new ArrayList<>();
-  private final List<FloatingAddress> virtualIps = new ArrayList<>(); private final List<FloatingAddress> ownableIps = new ArrayList<>();
+  private final List<FloatingAddress> virtualIps = new ArrayList<>();
+  private final List<FloatingAddress> ownableIps = new ArrayList<>();
   private final Map<InetAddress, FloatingAddress> firstOccurrences = new HashMap<>();
 
   /** Cached, because an interface lookup is slow on a host with many interfaces. */
@@ -58,7 +59,7 @@ final class AddressWarnings {
   }
 
   /** Checks the address, and this host's network too if its group may run here. */
-void check(Place place, Resource resource, AddressArgument argument, boolean mayRunHere) {
+  void check(Place place, Resource resource, AddressArgument argument, boolean mayRunHere) {
     String text = resource.text();
     if (text.contains(",")) {
       reportMalformed(place, text, "resources are separated by spaces, not by commas");
@@ -77,7 +78,13 @@ void check(Place place, Resource resource, AddressArgument argument, boolean may
     virtualIps.add(parsed.get());
     checkNetmask(parsed.get());
     checkIsHostAddress(parsed.get(), ConfigText.quoted(text));
-    checkLabelAndBroadcast(place, argument, text); checkDuplicate(parsed.get()); if (!mayRunHere) { return; } ownableIps.add(parsed.get()); checkInterface(place, argument.interfaceName(), text);
+    checkLabelAndBroadcast(place, argument, text);
+    checkDuplicate(parsed.get());
+    if (!mayRunHere) {
+      return;
+    }
+    ownableIps.add(parsed.get());
+    checkInterface(place, argument.interfaceName(), text);
     host.findAddressFilter(resource)
         .ifPresent(filter -> place.warn("%s: %s", ConfigText.quoted(text), filter));
   }
@@ -88,7 +95,12 @@ void check(Place place, Resource resource, AddressArgument argument, boolean may
     if (LIKE_ADDRESS.matcher(resource.script()).matches()) {
       reportMalformed(
           place, resource.text(), ConfigText.quoted(address) + " is not an IPv4 address");
-    return; } if (!mayRunHere) { return; } if (IpParser.parseV6(address).isPresent()
+      return;
+    }
+    if (!mayRunHere) {
+      return;
+    }
+    if (IpParser.parseV6(address).isPresent()
         || LIKE_ADDRESS_SCRIPT.matcher(resource.script()).matches()) {
       warnAndRecordFault(place, resource, finding, false);
     } else {
@@ -98,7 +110,8 @@ void check(Place place, Resource resource, AddressArgument argument, boolean may
 
   /** Without a named interface, a route selects one. Another virtual IP may add that route. */
   void checkRoutes() {
-    List<FloatingAddress> remote = ownableIps.stream()
+    List<FloatingAddress> remote =
+        ownableIps.stream()
             .filter(it -> it.argument().interfaceName().isEmpty())
             .filter(it -> networks.stream().noneMatch(own -> isInSubnet(own, it.address())))
             .toList();
@@ -235,9 +248,10 @@ void check(Place place, Resource resource, AddressArgument argument, boolean may
     if (!broadcast.matches("[+-]?") && IpParser.parseInetAton(broadcast).isEmpty()) {
       reportUnusable(place, text, ConfigText.quoted(broadcast) + " is not a broadcast address");
     }
-    }
+  }
 
-private void checkInterface(Place place, String name, String text) { if (name.isEmpty() || primaryInterfaceName(name).isPresent()) {
+  private void checkInterface(Place place, String name, String text) {
+    if (name.isEmpty() || primaryInterfaceName(name).isPresent()) {
       return;
     }
     List<String> known = networks.stream().map(HostAddress::networkInterface).distinct().toList();

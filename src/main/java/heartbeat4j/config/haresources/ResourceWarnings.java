@@ -67,7 +67,11 @@ final class ResourceWarnings {
               + " group; heartbeat4j takes it literally",
           ConfigText.quoted(key));
     }
-    boolean mayRunHere = draft.mayRunHere(group); group.resources().forEach(resource -> check(place, resource, mayRunHere)); if (mayRunHere) { checkCapabilities(place, group); }
+    boolean mayRunHere = draft.mayRunHere(group);
+    group.resources().forEach(resource -> check(place, resource, mayRunHere));
+    if (mayRunHere) {
+      checkCapabilities(place, group);
+    }
     checkNfsExportOrder(place, group);
     exclusion.checkGroup(place, group);
   }
@@ -85,15 +89,19 @@ final class ResourceWarnings {
     }
     List<String> missing = prerequisites.describeMissingFiles(resource);
     missing.forEach(finding -> addresses.reportMissingScript(place, resource, finding, mayRunHere));
-if (mayRunHere) { checkOnThisHost(place, resource, missing); }
+    if (mayRunHere) {
+      checkOnThisHost(place, resource, missing);
+    }
     reservedIps.warnIfSecondReservedIp(place, resource);
     if (script.startsWith("IPv6addr") && resource.arguments().size() != 1) {
       place.warn("%s: \"::\" separates arguments; write the IPv6 address in full", quotedResource);
     }
-    AddressArgument.of(resource).ifPresent(argument -> addresses.check(place, resource, argument, mayRunHere));
+    AddressArgument.of(resource)
+        .ifPresent(argument -> addresses.check(place, resource, argument, mayRunHere));
   }
 
-private void checkOnThisHost(Place place, Resource resource, List<String> missing) { String script = resource.script();
+  private void checkOnThisHost(Place place, Resource resource, List<String> missing) {
+    String script = resource.script();
     Optional<String> path = prerequisites.scriptPath(resource);
     if (path.isEmpty()) {
       if (missing.isEmpty() && AgentAdapter.named(script).isEmpty()) {
@@ -111,11 +119,11 @@ private void checkOnThisHost(Place place, Resource resource, List<String> missin
       agents.checkParameters(place, resource);
     }
     agents.checkPortblock(place, resource);
-}
+  }
 
   /** Each capability is reported once, at the first group that needs it on this node. */
   private void checkCapabilities(Place place, Group group) {
-    
+
     for (Resource resource : group.resources()) {
       for (Capability capability : Capability.neededBy(resource)) {
         if (needed.add(capability) && host.lacksCapability(capability)) {

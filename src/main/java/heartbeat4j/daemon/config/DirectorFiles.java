@@ -1,6 +1,5 @@
 package heartbeat4j.daemon.config;
 
-import heartbeat4j.protocol.model.policy.Policy;
 import heartbeat4j.balancer.config.DirectorExplanation;
 import heartbeat4j.balancer.config.DirectorFileParser;
 import heartbeat4j.balancer.config.ServiceCache;
@@ -16,6 +15,7 @@ import heartbeat4j.config.model.Configuration;
 import heartbeat4j.config.secrets.MessageMasker;
 import heartbeat4j.config.syntax.PlainText;
 import heartbeat4j.linux.ByteText;
+import heartbeat4j.protocol.model.policy.Policy;
 import heartbeat4j.protocol.model.resource.Resource;
 import java.io.IOException;
 import java.io.InputStream;
@@ -85,8 +85,12 @@ public final class DirectorFiles {
             .isPresent();
     Map<Path, Boolean> used = new LinkedHashMap<>();
     if (checked instanceof ConfigResult.Accepted accepted) {
-      Policy policy = accepted.configuration().policy(); if (policy.quorum().isWitness(policy.self())) { return List.of(); }
- accepted.configuration().groups().stream().filter(group -> policy.allowedOwners(group).contains(policy.self()))
+      Policy policy = accepted.configuration().policy();
+      if (policy.quorum().isWitness(policy.self())) {
+        return List.of();
+      }
+      accepted.configuration().groups().stream()
+          .filter(group -> policy.allowedOwners(group).contains(policy.self()))
           .flatMap(group -> group.resources().stream())
           .filter(DirectorFiles::isLoadBalancer)
           .forEach(

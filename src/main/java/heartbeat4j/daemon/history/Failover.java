@@ -58,6 +58,26 @@ public record Failover(
     }
   }
 
+  /**
+   * The consecutive parts of a failover. Unlike the stages, they leave no gap and do not overlap.
+   */
+  public enum Part {
+    /** The outage before this move began, such as a failed start on another node. */
+    EARLIER,
+    DETECT,
+    FENCE,
+    STOP,
+    /** Until the acquisition: for votes, a lease or the previous owner's watchdog. */
+    WAIT,
+    START,
+    /** An announcement that follows the start of the last resource. */
+    ANNOUNCE;
+
+    public String code() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
   /** The Unix time of the first step. */
   public long startMillis() {
     return steps.getFirst().millis();
@@ -87,6 +107,37 @@ public record Failover(
       }
     }
     return Collections.unmodifiableMap(stages);
+  }
+
+  /** The milliseconds of each part that took any time, in order; they add up to the duration. */
+  public Map<Part, Long> partDurations() {
+    Map<Part, Long> parts = new EnumMap<>(Part.class);
+    long reached = startMillis();
+    for (Part part : Part.values()) {
+      long end = Math.min(endOf(part).orElse(reached), steps.getLast().millis());
+      if (end > reached) {
+        parts.put(part, end - reached);
+        reached = end;
+      }
+    }
+    return Collections.unmodifiableMap(parts);
+  }
+
+  private Optional<Long> endOf(Part part) {
+    Optional<Long> last = Optional.of(steps.getLast().millis());
+    return switch (part) {
+      case EARLIER ->
+          steps.stream()
+              .filter(it -> !it.is(EventKind.OUTAGE_BEGAN))
+              .findFirst()
+              .map(TimedEvent::millis);
+      case DETECT -> lastTimeOf(EventKind.NODE_DEAD);
+      case FENCE -> lastTimeOf(EventKind.FENCED);
+      case STOP -> lastTimeOf(EventKind.GROUP_STOPPED);
+      case WAIT -> lastTimeOf(EventKind.GROUP_ACQUIRED);
+      case START -> lastTimeOf(EventKind.GROUP_RUNNING).or(() -> last);
+      case ANNOUNCE -> last;
+    };
   }
 
   private Optional<Long> lastTimeOf(EventKind kind) {

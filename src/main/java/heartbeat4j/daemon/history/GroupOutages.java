@@ -7,6 +7,7 @@ import heartbeat4j.protocol.model.status.GroupPlacement;
 import heartbeat4j.protocol.model.status.Status.GroupState;
 import heartbeat4j.protocol.model.step.OwnershipReason;
 import heartbeat4j.protocol.model.step.StateChange;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +18,11 @@ import java.util.Optional;
  * that: they do not say whether a group that it released has run elsewhere.
  */
 final class GroupOutages {
+  /** A move that has lasted longer is taken to hang, as in the status. */
+  private static final Duration MOVE_MAX = Duration.ofSeconds(30);
+
+  private List<GroupPlacement> lastPlacements = List.of();
+
   /** Omits disabled groups, and groups that this daemon has not seen running. */
   private Map<GroupName, LastRun> runs = new HashMap<>();
 
@@ -31,6 +37,10 @@ final class GroupOutages {
       return end.filter(moment::hasReached).isPresent()
           ? this
           : new LastRun(owners, Optional.of(moment), died);
+    }
+
+    boolean hasStoppedShortlyBefore(Moment moment) {
+      return !ownerDied && end.filter(it -> !moment.hasReached(it.plus(MOVE_MAX))).isPresent();
     }
 
     boolean hasRunOnlyOn(NodeName node) {
@@ -52,9 +62,23 @@ final class GroupOutages {
       }
     }
     runs = current;
+    lastPlacements = placements;
   }
 
+  /**
+   * A node reports the end of a start only with its next heartbeat. If it dies directly after a
+   * move, that move may therefore have succeeded, and does not count towards the new outage.
+   */
   void onNodeDied(NodeName node, Moment lastHeartbeat) {
+    for (GroupPlacement placement : lastPlacements) {
+      LastRun run = runs.get(placement.group());
+      if (run != null
+          && placement.owners().equals(List.of(node))
+          && !run.hasRunOnlyOn(node)
+          && run.hasStoppedShortlyBefore(lastHeartbeat)) {
+        runs.put(placement.group(), new LastRun(placement.owners(), Optional.empty(), false));
+      }
+    }
     runs.replaceAll(
         (_, run) -> run.hasRunOnlyOn(node) ? run.endedNoLaterThan(lastHeartbeat, true) : run);
   }

@@ -105,12 +105,12 @@ final class FailoverTimelines {
             ? "unknown"
             : Formats.secondsWithMillis(failover.durationMillis()));
     failover
-        .stageDurations()
+        .partDurations()
         .forEach(
-            (stage, millis) ->
+            (part, millis) ->
                 html.add(
                     " &middot; <span class=time>{} {}</span>",
-                    stage.code(),
+                    part.code(),
                     Formats.secondsWithMillis(millis)));
     html.add("</p>");
   }

@@ -149,7 +149,7 @@ record InitialFiles(
             .map(it -> link + heartbeatAddress(it, ipv6).ip())
             .collect(Collectors.joining("\n")),
         // DRBD needs 15 s to notice a failure, and must do so before a takeover.
-// With eight keepalives in deadtime, a witness does not delay the takeover.
+        // With eight keepalives in deadtime, a witness does not delay the takeover.
         hasStorage()
             ? "keepalive 1\ndeadtime 30\ninitdead 120"
             : "keepalive 375ms\ndeadtime 3\ninitdead 30",

@@ -1,8 +1,5 @@
 package heartbeat4j.tools.config;
 
-import java.util.concurrent.locks.LockSupport;
-import heartbeat4j.protocol.model.status.HelperStatus;
-import java.time.Duration;
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import heartbeat4j.config.ConfigResult;
@@ -23,17 +20,20 @@ import heartbeat4j.daemon.control.ControlRequest;
 import heartbeat4j.daemon.control.ControlResult;
 import heartbeat4j.daemon.control.RuntimePaths;
 import heartbeat4j.daemon.control.status.StatusJson;
+import heartbeat4j.protocol.model.status.HelperStatus;
 import heartbeat4j.protocol.model.status.StatusDocument;
 import heartbeat4j.tools.common.CompletionPlaceholders;
 import heartbeat4j.tools.common.FreshInstallation;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -58,10 +58,10 @@ public final class CheckCommand implements Callable<Integer> {
   static final int INVALID = 5;
   static final int WARNED = 6;
 
-/** A daemon validates unusable files again every 5 s; these polls cover that time. */
-private static final int REVALIDATION_POLLS = 14;
+  /** A daemon validates unusable files again every 5 s; these polls cover that time. */
+  private static final int REVALIDATION_POLLS = 14;
 
-private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
   @Option(
       names = "--dir",
@@ -140,7 +140,9 @@ private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
       List<Problem> all = new ArrayList<>(problems);
       balancers.forEach(balancer -> all.addAll(balancer.problems()));
       ProblemDigest.of(all).forEach(out::println);
-      boolean valid = exitCode(problems, balancers) != INVALID; daemon.map(it -> valid ? awaitRevalidation(it) : it).stream().flatMap(CheckCommand::runtimeProblems)
+      boolean valid = exitCode(problems, balancers) != INVALID;
+      daemon.map(it -> valid ? awaitRevalidation(it) : it).stream()
+          .flatMap(CheckCommand::runtimeProblems)
           .forEach(problem -> out.println("running now: " + problem));
       printSummary(out, result, files.keysKnown(), balancers);
       FreshInstallation.hint(directory)
@@ -172,18 +174,20 @@ private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
   }
 
   /** Gives the daemon time to notice a repair, so that it does not contradict the verdict. */
-private static StatusDocument awaitRevalidation(StatusDocument first) {
- StatusDocument status = first;
- for (int i = 0; i < REVALIDATION_POLLS && rejectsFiles(status); i++) {
-  LockSupport.parkNanos(POLL_INTERVAL.toNanos());
-  status = queryStatus().orElse(status);
- }
- return status;
-}
+  private static StatusDocument awaitRevalidation(StatusDocument first) {
+    StatusDocument status = first;
+    for (int i = 0; i < REVALIDATION_POLLS && rejectsFiles(status); i++) {
+      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+      status = queryStatus().orElse(status);
+    }
+    return status;
+  }
 
-private static boolean rejectsFiles(StatusDocument document) { return document.helpers().stream().anyMatch(it -> it.state().is(HelperStatus.UNUSABLE)); }
+  private static boolean rejectsFiles(StatusDocument document) {
+    return document.helpers().stream().anyMatch(it -> it.state().is(HelperStatus.UNUSABLE));
+  }
 
-private static boolean hasHeartbeat3Peer(StatusDocument document) {
+  private static boolean hasHeartbeat3Peer(StatusDocument document) {
     return document.nodes().stream()
         .flatMap(peer -> peer.version().stream())
         .anyMatch(Heartbeat3Notes::areRelevantTo);

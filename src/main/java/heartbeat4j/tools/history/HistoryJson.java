@@ -85,6 +85,10 @@ final class HistoryJson {
     for (Map.Entry<Failover.Stage, Long> stage : failover.stageDurations().entrySet()) {
       json.name(stage.getKey().code()).value(stage.getValue().longValue());
     }
+    json.endObject().name("parts_ms").beginObject();
+    for (Map.Entry<Failover.Part, Long> part : failover.partDurations().entrySet()) {
+      json.name(part.getKey().code()).value(part.getValue().longValue());
+    }
     json.endObject().name("steps").beginArray();
     for (TimedEvent step : failover.steps()) {
       json.beginObject().name("offset_ms").value(step.millis() - failover.startMillis());

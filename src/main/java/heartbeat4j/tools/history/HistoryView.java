@@ -72,7 +72,7 @@ public final class HistoryView {
         .toList();
   }
 
-  /** One line with the group, the nodes, the result and the duration of each stage. */
+  /** One line with the group, the nodes, the result and the duration of each part. */
   public static String summarizeFailover(Failover failover, GroupLabels labels) {
     String group = labels.displayName(failover.group());
     String result =
@@ -81,15 +81,15 @@ public final class HistoryView {
           case FAILED -> "failed after " + failover.durationMillis() + " ms";
           case INCOMPLETE -> "has not completed";
         };
-    String stages =
-        failover.stageDurations().entrySet().stream()
+    String parts =
+        failover.partDurations().entrySet().stream()
             .map(it -> it.getKey().code() + " " + it.getValue())
             .collect(Collectors.joining(", "));
     String what =
         failover.from().isEmpty()
             ? "start of " + group + " on "
             : "takeover of " + group + " from " + failover.from() + " to ";
-    return what + failover.to() + " " + result + (stages.isEmpty() ? "" : " (" + stages + ")");
+    return what + failover.to() + " " + result + (parts.isEmpty() ? "" : " (" + parts + ")");
   }
 
   /** A line for each node whose events are missing or incomplete. */

@@ -46,9 +46,11 @@ public final class VoteLease {
   }
 
   /** The longest keepalive with which the vote timeout equals deadtime. */
-public static Duration longestKeepaliveFor(Duration deadtime) { return Durations.divide(deadtime, KEEPALIVES_MIN); }
+  public static Duration longestKeepaliveFor(Duration deadtime) {
+    return Durations.divide(deadtime, KEEPALIVES_MIN);
+  }
 
-/** The part of the timeout that an owner may use; the rest covers stops and clock drift. */
+  /** The part of the timeout that an owner may use; the rest covers stops and clock drift. */
   public static Duration holdTimeOf(Duration timeout) {
     Duration half = Durations.divide(timeout, 2);
     return half.minus(Durations.divide(half, DRIFT_DIVISOR));
