@@ -24,6 +24,11 @@ final class OneWayFailure {
 
   /** Runs for twice the bound, and fails if a group is down for longer than the bound in total. */
   static void requireService(World world) {
+    requireService(world, "under a one-way cut");
+  }
+
+  /** The same after another event, which the message of a failure names. */
+  static void requireService(World world, String circumstance) {
     long bound = bound(world);
     long step = world.timing().keepalive().toNanos();
     long[] down = new long[world.groups().size()];
@@ -36,21 +41,14 @@ final class OneWayFailure {
         }
         Verifier.require(
             down[i] <= bound,
-            "row %s: %s is down for more than %s s under a one-way cut, at %s s",
+            "row %s: %s is down for more than %s s %s, at %s s",
             Row.of(world),
             group.name(),
             Time.text(bound),
+            circumstance,
             Time.text(world.now()));
       }
     }
-  }
-
-  /** Tests the promise of the verdict OK: any one node may shut down. */
-  static void requireServiceAfterCleanStop(World world, Random random) {
-    Machine machine = world.machines().get(random.nextInt(world.machines().size()));
-    world.trace(machine.name(), "OPERATOR shuts it down, because a node reports OK");
-    machine.shutdown();
-    requireService(world);
   }
 
   private static long bound(World world) {

@@ -72,6 +72,7 @@ final class Scenario {
   private List<String> witnesses = List.of();
   private boolean quorum = true;
   private boolean selfFence;
+  private boolean waitForAll;
   private Method method = Method.SHA1;
   private GroupMoves moves = GroupMoves.TOGETHER;
   private String[] pings = {};
@@ -184,6 +185,7 @@ final class Scenario {
       case "witness" -> witnesses = List.of(words).subList(1, words.length);
       case "groups_move" -> moves = GroupMoves.valueOf(words[1].toUpperCase(Locale.ROOT));
       case "self_fence" -> selfFence = words[1].equals("watchdog");
+      case "wait_for_all" -> waitForAll = words[1].equals("on");
       case "auth" -> method = Method.valueOf(words[1].toUpperCase(Locale.ROOT));
       case "quorum" -> quorum = words[1].equals("on");
       default -> throw new IllegalArgumentException("no such setting: " + words[0]);
@@ -232,6 +234,7 @@ final class Scenario {
       world.get().setPingNodes(pings);
       world.get().setLease(lease);
       world.get().setSelfFence(selfFence);
+      world.get().setWaitForAll(waitForAll);
       world.get().setProbesAddresses(probesAddresses);
       world.get().setFlaps(flaps);
       world.get().setTiebreaker(new Tiebreaker(tiebreakers.stream().map(NodeName::of).toList()));

@@ -438,6 +438,11 @@ final class Simulation {
     }
     new RestartWithAbsentNode(world, seed, chaos).check(this::awaitFinalPlacement);
     adminChaos.ifPresent(it -> it.verifyRandomSetting(this::awaitLiveness, livenessBound()));
+    CleanStopTrial cleanStop = new CleanStopTrial(world);
+    if (CleanStopTrial.appliesTo(seed)) {
+      cleanStop.runAndHeal(seed, chaos);
+      awaitFinalPlacement(world.machines());
+    }
     if (!world.clusterSetup().isMultiNode() || !world.clusterSetup().quorum()) {
       // Without quorum, a fenced node that boots behind the cut would fence its peers in
       // turn.
@@ -447,7 +452,8 @@ final class Simulation {
     OneWayFailure.requireService(world);
     if (world.verifier().verdicts().isOkOnAnyNode()) {
       chaos.stopRestarting();
-      OneWayFailure.requireServiceAfterCleanStop(world, faultRandom);
+      cleanStop.requireServiceWithout(
+          world.machines().get(faultRandom.nextInt(world.machines().size())));
     }
   }
 

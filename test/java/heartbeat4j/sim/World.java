@@ -79,6 +79,7 @@ final class World {
   private Optional<SimulatedFences> fences = Optional.empty();
   private AddressLease lease = new AddressLease.Auto();
   private boolean probesAddresses = true;
+  private boolean waitForAll;
   private boolean movedManually;
   private FlapLimit flaps = FlapLimit.OFF;
   private ScriptLimits limits =
@@ -231,7 +232,12 @@ final class World {
   }
 
   private FenceRules fenceRules() {
-    return fences.map(SimulatedFences::rules).orElse(FenceRules.NONE);
+    FenceRules rules = fences.map(SimulatedFences::rules).orElse(FenceRules.NONE);
+    return new FenceRules(rules.device(), rules.stopFailure(), waitForAll);
+  }
+
+  void setWaitForAll(boolean on) {
+    waitForAll = on;
   }
 
   /** Gives every machine a fence device that powers off its peers. */

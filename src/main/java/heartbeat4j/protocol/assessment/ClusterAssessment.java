@@ -45,6 +45,7 @@ public final class ClusterAssessment {
   private final MemberChange memberChange;
   private final MissedChanges missedChanges;
   private final LocalServices services;
+  private final StopAssessment stops;
   private final LocalReporter localReporter;
   private Policy policy;
   private ReportLayout layout;
@@ -52,9 +53,6 @@ public final class ClusterAssessment {
 
   /** The peers that were alive at the last sample, with their states. */
   private final Map<NodeName, String> sampledPeers = new TreeMap<>();
-
-  /** Since when a link failure has made the stop of some node unsafe, in every sample. */
-  private Moment stopUnsafeSince = Moment.NEVER;
 
   private DifferenceTimes differences = new DifferenceTimes();
 
@@ -72,7 +70,8 @@ public final class ClusterAssessment {
     this.memberChange = context.condition().memberChange();
     this.missedChanges = context.condition().missedChanges();
     this.services = context.resources().localServices();
-    this.localReporter = new LocalReporter(services, context.condition(), ownership, pings);
+    this.stops = new StopAssessment(ownership, context.condition().tiebreaker());
+    this.localReporter = new LocalReporter(services, context.condition(), ownership, pings, stops);
     this.policy = policy;
     this.layout = ReportLayout.of(policy);
   }
@@ -113,10 +112,7 @@ public final class ClusterAssessment {
       services.launchDueStrayCheck(now, admin.currentRestrictions().unmanaged());
     }
     sampleDifferences(now);
-    stopUnsafeSince =
-        ownership.cleanStops().findObstaclesFromFailedLinks(now).isEmpty()
-            ? Moment.NEVER
-            : Moment.earlier(stopUnsafeSince, now);
+    stops.sample(now);
     sampledPeers.clear();
     for (Peer peer : membership.peers()) {
       if (peer.isAlive()) {
@@ -185,33 +181,21 @@ public final class ClusterAssessment {
     for (Peer peer : peersInContact()) {
       ServiceReport report = reports.get(peer.name());
       configDifferenceFinding(peer, report).ifPresent(findings::add);
-      report.problem().ifPresent(it -> findings.add(peerProblemFinding(peer.name(), it)));
+      report
+          .problem()
+          .filter(it -> !stops.isFoundHereToo(now, policy, it))
+          .map(
+              it ->
+                  StopAssessment.findTiebreakerProblem(peer.name(), it)
+                      .orElseGet(() -> peerProblemFinding(peer.name(), it)))
+          .ifPresent(findings::add);
     }
     findings.addAll(FenceDeviceDifferences.find(policy, peersInContact()));
     memberChange.silentOrphanedNodes().forEach(it -> findings.add(removedNodeFinding(it)));
-    findings.addAll(unsafeStopFindings(now));
+    findings.addAll(stops.findings(now, policy));
     incompleteReloadReason(now, groups)
         .map(text -> new Finding(Kind.RELOAD_INCOMPLETE, policy.self().text(), text))
         .ifPresent(findings::add);
-    return findings;
-  }
-
-  /** A node that has just started needs a few heartbeats to reach all others. */
-  private List<Finding> unsafeStopFindings(Moment now) {
-    List<Finding> findings = new ArrayList<>();
-    if (!stopUnsafeSince.equals(Moment.NEVER)
-        && now.hasReached(stopUnsafeSince.plus(policy.voteHoldTime()))) {
-      ownership
-          .cleanStops()
-          .findObstaclesFromFailedLinks(now)
-          .forEach(
-              (node, obstacle) ->
-                  findings.add(
-                      new Finding(
-                          Kind.STOP_UNSAFE,
-                          node.text(),
-                          "if %s stopped, %s".formatted(node, obstacle.text()))));
-    }
     return findings;
   }
 

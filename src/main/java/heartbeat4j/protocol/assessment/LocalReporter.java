@@ -30,13 +30,19 @@ final class LocalReporter {
   private final LocalCondition condition;
   private final PhaseView ownership;
   private final PingMonitor pings;
+  private final StopAssessment stops;
   private Event.HostExamined host = Event.HostExamined.HEALTHY;
 
   /** Since when the running resources have not matched haresources. */
   private Moment reloadIncompleteSince = Moment.NEVER;
 
   LocalReporter(
-      LocalServices services, LocalCondition condition, PhaseView ownership, PingMonitor pings) {
+      LocalServices services,
+      LocalCondition condition,
+      PhaseView ownership,
+      PingMonitor pings,
+      StopAssessment stops) {
+    this.stops = stops;
     this.pings = pings;
     this.services = services;
     this.condition = condition;
@@ -91,7 +97,8 @@ final class LocalReporter {
         scripts.subList(0, Math.min(scripts.size(), ServiceReport.SCRIPTS_MAX)),
         host.problem()
             .or(this::findRemovedNodeProblem)
-            .or(() -> findCheckOrResourceProblem(now, policy)),
+            .or(() -> findCheckOrResourceProblem(now, policy))
+            .or(() -> stops.problemForPeers(now, policy)),
         findFailures(layout, groups),
         findUnanswered(layout, groups));
   }

@@ -8,6 +8,7 @@ import heartbeat4j.protocol.model.policy.Tiebreaker;
 import heartbeat4j.protocol.model.step.Action;
 import heartbeat4j.protocol.model.step.Outbox;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /** Pings the tie-breakers with every heartbeat, and tracks the latest reply of each. */
@@ -54,6 +55,22 @@ public final class TiebreakerMonitor {
   /** The number of tie-breakers that have replied to a request sent after that moment. */
   public int countReachedSince(Moment since) {
     return (int) replied.values().stream().filter(at -> at.compareTo(since) > 0).count();
+  }
+
+  /**
+   * The tie-breakers without a recent reply, if the others are too few for this node to run groups
+   * without its peer; otherwise none.
+   */
+  public List<NodeName> findMissing(Moment now) {
+    Moment since = now.minus(policy.voteHoldTime());
+    if (!policy().isConfigured()
+        || policy.nodes().size() != 2
+        || countReachedSince(since) >= policy().repliesNeeded()) {
+      return List.of();
+    }
+    return policy().addresses().stream()
+        .filter(it -> since.hasReached(replied.getOrDefault(it, Moment.LONG_AGO)))
+        .toList();
   }
 
   /** The send time of the newest request that was answered. */

@@ -94,7 +94,7 @@ public final class CleanStops {
                     contacts, "%s would lose its majority and stop its groups", owner, stopping));
   }
 
-  /** A group that no node is eligible to take is a matter of placement, not of contact. */
+  /** If no node is eligible for a group, only a lack of quorum is a matter of contact. */
   private Optional<Obstacle> findStrandedGroups(Moment now, Contacts contacts, NodeName stopping) {
     for (Candidacy candidacy : candidacies.all()) {
       ClaimState claim = candidacy.claim();
@@ -102,13 +102,15 @@ public final class CleanStops {
         continue;
       }
       List<NodeName> eligible = eligibleSuccessors(now, claim, stopping);
-      if (!eligible.isEmpty()
-          && eligible.stream().noneMatch(it -> hasMajorityWithout(contacts, it, stopping))) {
+      List<NodeName> successors =
+          eligible.isEmpty() ? successorsWithoutQuorum(contacts, claim, stopping) : eligible;
+      if (!successors.isEmpty()
+          && successors.stream().noneMatch(it -> hasMajorityWithout(contacts, it, stopping))) {
         return Optional.of(
             describe(
                 contacts,
                 "%s would have no majority to take the groups over",
-                eligible.getFirst(),
+                successors.getFirst(),
                 stopping));
       }
     }
@@ -126,6 +128,15 @@ public final class CleanStops {
     return claim.bundle().order().stream()
         .filter(it -> !it.equals(stopping))
         .filter(it -> voting.eligibility().ineligibilityReason(now, it, claim).isEmpty())
+        .toList();
+  }
+
+  private List<NodeName> successorsWithoutQuorum(
+      Contacts contacts, ClaimState claim, NodeName stopping) {
+    int votesToSpare = policy.nodes().size() - electorate.majority().votesNeeded();
+    return claim.bundle().order().stream()
+        .filter(it -> !it.equals(stopping) && contacts.isPresent(it))
+        .filter(it -> contacts.missingVoters(it).size() > votesToSpare)
         .toList();
   }
 
@@ -157,11 +168,7 @@ public final class CleanStops {
     String links =
         missing.stream()
             .filter(contacts::isPresent)
-            .flatMap(
-                it ->
-                    Stream.concat(
-                        describeLoss(contacts, it, node).stream(),
-                        describeLoss(contacts, node, it).stream()))
+            .flatMap(it -> describeLinkFaults(contacts, node, it))
             .collect(joining(" and "));
     return new Obstacle(
         consequence.formatted(node)
@@ -169,6 +176,15 @@ public final class CleanStops {
             + missing.stream().map(NodeName::text).collect(joining(", "))
             + (links.isEmpty() ? "" : ": " + links),
         !links.isEmpty());
+  }
+
+  private static Stream<String> describeLinkFaults(
+      Contacts contacts, NodeName node, NodeName voter) {
+    if (contacts.areInContact(node, voter)) {
+      return Stream.of("heartbeats between %s and %s arrive too late".formatted(node, voter));
+    }
+    return Stream.concat(
+        describeLoss(contacts, voter, node).stream(), describeLoss(contacts, node, voter).stream());
   }
 
   private static Optional<String> describeLoss(

@@ -32,14 +32,17 @@ final class Contacts {
     return missingVoters(node).stream().filter(it -> !it.equals(excluded)).toList();
   }
 
-  /** The members that are absent, or not in contact with the node. */
+  /** The members that are absent, not in contact with the node, or too slow to vote. */
   List<NodeName> missingVoters(NodeName node) {
     return missingVoters.computeIfAbsent(node, this::findMissingVoters);
   }
 
   private List<NodeName> findMissingVoters(NodeName node) {
     List<NodeName> missing = new ArrayList<>(policy.nodes());
-    missing.removeIf(it -> it.equals(node) || (isPresent(it) && areInContact(node, it)));
+    missing.removeIf(
+        it ->
+            it.equals(node)
+                || (isPresent(it) && areInContact(node, it) && !areVotesLate(node, it)));
     return missing;
   }
 
@@ -75,6 +78,19 @@ final class Contacts {
         .lastReceptionOf(sender)
         .filter(it -> !bothSending.hasReached(it.plus(policy.voteHoldTime())))
         .isPresent();
+  }
+
+  /**
+   * Whether a round trip takes so long that a vote expires before the next one arrives. Only the
+   * two nodes themselves can measure that.
+   */
+  private boolean areVotesLate(NodeName one, NodeName other) {
+    if (!one.equals(policy.self()) && !other.equals(policy.self())) {
+      return false;
+    }
+    NodeName peer = one.equals(policy.self()) ? other : one;
+    Moment expiry = electorate.peer(peer).lastContactAt().plus(policy.voteHoldTime());
+    return lastHeartbeatOf(peer).plus(policy.timing().keepalive()).hasReached(expiry);
   }
 
   private Moment lastHeartbeatOf(NodeName node) {

@@ -61,6 +61,8 @@ public record Finding(
     REMOVED_NODE_SILENT(Code.REMOVED_NODE_SILENT, Severity.WARNING),
     /** The subject is a member whose clean stop would cause an outage, as a link is down. */
     STOP_UNSAFE(Code.STOP_UNSAFE, Severity.WARNING),
+    /** The subject is a node of a pair, possibly this one, that reaches too few tie-breakers. */
+    TIEBREAKER_UNREACHABLE(Code.TIEBREAKER_UNREACHABLE, Severity.WARNING),
     /** The subject is a peer that reports a {@link HostProblem}. */
     PEER_WARNING(Code.PEER_PROBLEM, Severity.WARNING),
     /** The same, if that problem is critical. */

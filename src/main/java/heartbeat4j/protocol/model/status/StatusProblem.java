@@ -92,6 +92,10 @@ public record StatusProblem(
         "a stop of %s would cause an outage, because other nodes have lost contact",
         "check the firewall and the links between the other nodes; until then, do not"
             + " stop or reboot %s"),
+    TIEBREAKER_UNREACHABLE(
+        SubjectType.NODE,
+        "node %s reaches too few tie-breakers",
+        "check that %s can ping the tie-breakers; until then, do not stop or reboot its peer"),
     NO_QUORUM(
         SubjectType.NODE,
         "node %s has no quorum",
@@ -278,7 +282,7 @@ public record StatusProblem(
     STANDBY_FAILED(
         SubjectType.GROUP,
         "group %s has failed on a node that should be able to take it over",
-        "fix the cause on that node, and there run\nha clear %s"),
+        "fix the cause on that node, then run\nha clear %s"),
     GROUP_UNOWNED(
         SubjectType.GROUP,
         "group %s runs, but has no owner yet",
