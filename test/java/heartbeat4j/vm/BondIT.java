@@ -1,6 +1,5 @@
 package heartbeat4j.vm;
 
-import static heartbeat4j.vm.PlainCluster.awaitAddress;
 import static heartbeat4j.vm.PlainCluster.awaitHealth;
 import static heartbeat4j.vm.PlainCluster.hasAddress;
 import static heartbeat4j.vm.VmLab.ALICE;
@@ -124,8 +123,7 @@ class BondIT {
     control("cable", ALICE, BOND_PORTS.getFirst(), "on");
 
     awaitHealth();
-    run(BOB, "ha move " + ADDRESS + " alice");
-    awaitAddress(ALICE, ADDRESS);
+    PlainCluster.move(ADDRESS, ALICE);
     awaitAnswerFrom(ALICE);
   }
 

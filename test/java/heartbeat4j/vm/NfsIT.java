@@ -114,8 +114,7 @@ class NfsIT {
   private static void switchOverTo(String host) {
     String formerOwner = peerOf(host);
     String boot = bootId(formerOwner);
-    run(formerOwner, "ha move " + ADDRESS + " " + host);
-    awaitAddress(host, ADDRESS);
+    PlainCluster.move(ADDRESS, host);
     assertEquals(boot, bootId(formerOwner), "a stop has failed");
   }
 

@@ -6,10 +6,14 @@ import static heartbeat4j.vm.VmLab.copyToBoth;
 import static heartbeat4j.vm.VmLab.onBoth;
 import static heartbeat4j.vm.VmLab.succeeds;
 
+import heartbeat4j.live.Shell;
 import java.nio.file.Path;
 
 /** A pair without resources, with timings that tolerate emulation, and the client dave. */
 final class PlainCluster {
+  /** The exit code of a command whose daemon does not respond. */
+  private static final int NO_RESPONSE = 12;
+
   private static final String INSTALL =
       """
       dpkg -i heartbeat4j_*.deb
@@ -53,6 +57,22 @@ final class PlainCluster {
 
   static void awaitAddress(String host, String address) {
     await(host + " has " + address, () -> hasAddress(host, address));
+  }
+
+  /** A busy emulated daemon can take longer to answer than the command waits. */
+  static void move(String address, String target) {
+    await(
+        "the daemon accepts the move to " + target,
+        () -> {
+          Shell.Output output =
+              VmLab.attempt(VmLab.peerOf(target), "ha move " + address + " " + target);
+          if (output.exit() == NO_RESPONSE) {
+            return false;
+          }
+          output.mustSucceed();
+          return true;
+        });
+    awaitAddress(target, address);
   }
 
   static void awaitHealth() {
