@@ -270,9 +270,9 @@ enum RealService {
     return this == POSTGRESQL || this == MARIADB || this == POSTFIX;
   }
 
-  /** Postfix's ExecStop= then exits with an error, although it has killed the processes. */
+  /** HAProxy then outlasts TimeoutStopSec=, and the ExecStop= of the others fails. */
   boolean failsToStopWhenHung() {
-    return this == POSTFIX;
+    return this == HAPROXY || this == POSTGRESQL || this == POSTFIX || this == BIND;
   }
 
   String unit() {
