@@ -28,7 +28,7 @@ final class DatabaseCluster {
             mkdir -p stubs /etc/ha.d/conf/OCF/Filesystem
             ln -sf /bin/true stubs/nice
             PATH=$PWD/stubs:$PATH dpkg -i 8a47d4b.deb
-            grep -Ev 'dopd|monitor|fence|wait_for_all|watchdog|witness|100.1$' \\
+            grep -Ev 'dopd|group_name|monitor|fence|wait_for_all|watchdog|witness|100.1$' \\
                 ha.cf >/etc/ha.d/ha.cf
             cd /etc/ha.d
             echo 'fence_command /etc/ha.d/fence' >>ha.cf

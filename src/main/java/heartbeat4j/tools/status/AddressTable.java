@@ -1,5 +1,6 @@
 package heartbeat4j.tools.status;
 
+import heartbeat4j.protocol.model.resource.GroupLabels;
 import heartbeat4j.protocol.model.status.StatusDocument;
 import heartbeat4j.protocol.model.status.StatusDocument.Address;
 import heartbeat4j.protocol.model.status.StatusDocument.Lease;
@@ -13,7 +14,7 @@ import java.util.OptionalLong;
 final class AddressTable {
   private AddressTable() {}
 
-  static List<List<Cell>> addressRows(List<Address> addresses) {
+  static List<List<Cell>> addressRows(List<Address> addresses, GroupLabels labels) {
     List<List<Cell>> rows = new ArrayList<>();
     rows.add(
         Cell.row(
@@ -23,7 +24,7 @@ final class AddressTable {
       rows.add(
           Cell.row(
               address.address(),
-              address.group(),
+              labels.displayName(address.group()),
               lease.map(AddressTable::formatLeaseLifetime).orElse("none"),
               lease.flatMap(Lease::refreshedMillis).map(StatusView::formatAgo).orElse("-"),
               lease.map(l -> l.lost() + "x").orElse("-"),

@@ -76,10 +76,10 @@ final class ShortView {
     }
     addProblems(lines);
     lines.add("");
-    lines.add(new ExplainView(document, List.of()).explainGroup(group));
+    lines.add(document.labels().applyTo(new ExplainView(document, List.of()).explainGroup(group)));
     List<StatusDocument.Address> addresses =
         document.addresses().stream().filter(it -> it.group().equals(group.name())).toList();
-    statusView.addTableIfNotEmpty(AddressTable.addressRows(addresses), lines);
+    statusView.addTableIfNotEmpty(AddressTable.addressRows(addresses, document.labels()), lines);
     return lines.toString();
   }
 
@@ -90,7 +90,7 @@ final class ShortView {
     String nodes = summary.nodes().isEmpty() ? "" : " on " + String.join(" and ", summary.nodes());
     String age =
         group.ageMillis().isEmpty() ? "" : ", age " + GroupTable.formatAge(group.ageMillis());
-    return "group " + group.name() + " " + state + nodes + age;
+    return "group " + group.displayName() + " " + state + nodes + age;
   }
 
   private static String describeState(GroupStatus state) {
@@ -117,6 +117,7 @@ final class ShortView {
   private void addNotes(List<String> notes, StringJoiner lines) {
     notes.stream()
         .limit(NOTES_MAX)
+        .map(document.labels()::applyTo)
         .flatMap(it -> TextLayout.wrap("", "  ", TextLayout.shorten(it, TEXT_CHARS_MAX)).stream())
         .forEach(line -> lines.add(statusView.colourize(StatusView.YELLOW, line)));
     if (notes.size() > NOTES_MAX) {

@@ -50,7 +50,7 @@ public record StatusView(StatusDocument document, boolean coloured) {
               lines.add("");
             });
     addGroups(lines);
-    addTableIfNotEmpty(AddressTable.addressRows(document.addresses()), lines);
+    addTableIfNotEmpty(AddressTable.addressRows(document.addresses(), document.labels()), lines);
     addTableIfNotEmpty(AddressTable.duplicateAddressRiskRows(document), lines);
     addHelpers(lines);
     addBalancer(lines);
