@@ -125,7 +125,7 @@ class ExplainCommandTest {
         """
                 node secondary
                   state         dead, last heartbeat 0.4 s ago
-                  holds         none
+                  owns          no group
                   links         eth0 dead
                   fencing       by null: attempt 3 in 7.3 s; the last one failed: no answer
                   no decisions yet

@@ -327,7 +327,7 @@ final class ScriptRun {
   /** An old journal entry must not appear as the reason for a status. */
   private String lastOutputLine() {
     return job.hasVerb(Verb.STATUS)
-        ? OutputFile.lastLineOf(StatusText.withoutJournal(output.tail()))
+        ? OutputFile.lastLineOf(StatusText.statePart(output.tail()))
         : output.lastLine();
   }
 

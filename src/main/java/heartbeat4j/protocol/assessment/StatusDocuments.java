@@ -210,7 +210,7 @@ public final class StatusDocuments {
 
   private static List<Decision> withAges(List<Status.Decision> decisions, Moment now) {
     return decisions.stream()
-        .map(it -> new Decision(now.since(it.at()).toMillis(), it.what(), it.reason()))
+        .map(it -> new Decision(now.since(it.at()).toMillis(), it.what(), it.reason(), it.plain()))
         .toList();
   }
 }

@@ -121,7 +121,8 @@ final class GroupRequests {
           INFO,
           "received ip-request-resp %s %s %s"
               .formatted(answer.group(), answer.ok(), answer.weOwn()),
-          peerState.name() + " is no longer running the group");
+          peerState.name() + " is no longer running the group",
+          "%s has released group %s".formatted(peerState.name(), group));
     }
   }
 

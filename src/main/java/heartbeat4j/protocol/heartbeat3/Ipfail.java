@@ -237,7 +237,10 @@ public final class Ipfail {
       cancelHandover();
       send(new IpfailMessage.YouAreDead());
       outbox.logDecision(
-          INFO, "Telling other node that we have more visible ping nodes.", describeCounts());
+          INFO,
+          "Telling other node that we have more visible ping nodes.",
+          describeCounts(),
+          "This node reaches more ping nodes than its peer");
     } else if (ownCount < reportedCount) {
       balance = PingBalance.WE_REACH_FEWER;
       scheduleHandover(Holdings.ALL, describeCounts());
@@ -258,7 +261,11 @@ public final class Ipfail {
     boolean peerCountRose = reportedRise || (wasMore && ownCount >= ownCountWhenHigher);
     balancedByOwnLoss = (balancedByOwnLoss || wasMore) && !peerCountRose;
     if (balance != PingBalance.SAME) {
-      outbox.logDecision(INFO, "Ping node count is balanced.", describeCounts());
+      outbox.logDecision(
+          INFO,
+          "Ping node count is balanced.",
+          describeCounts(),
+          "Both nodes reach the same number of ping nodes");
     }
     balance = PingBalance.SAME;
     scheduledHandover = scheduledHandover.filter(due -> due.scope() != Holdings.ALL);
@@ -274,7 +281,11 @@ public final class Ipfail {
     // for its answer to the new one.
     Moment dueAt = Moment.later(now.plus(delay), ownCountRoseAt.plus(delay.plus(ANSWER_TIME)));
     if (scope == Holdings.ALL && scheduledHandover.isEmpty() && attemptedHandover.isEmpty()) {
-      outbox.logDecision(WARN, "Giving up because we have less visible ping nodes.", reason);
+      outbox.logDecision(
+          WARN,
+          "Giving up because we have less visible ping nodes.",
+          reason,
+          "Handing over all groups to the peer, which reaches more ping nodes");
     }
     scheduledHandover = Optional.of(new ScheduledHandover(scope, dueAt, reason));
   }

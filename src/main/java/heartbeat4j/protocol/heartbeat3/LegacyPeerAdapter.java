@@ -169,7 +169,8 @@ public final class LegacyPeerAdapter extends ForwardingOwnership {
     outbox.logDecision(
         INFO,
         "Received shutdown notice from '%s'.".formatted(peerState.name()),
-        "it has stopped all its resources");
+        "it has stopped all its resources",
+        "Node %s has shut down".formatted(peerState.name()));
     onPeerGone("has shut down");
   }
 
@@ -404,7 +405,8 @@ public final class LegacyPeerAdapter extends ForwardingOwnership {
         outbox.logDecision(
             INFO,
             "Local Resource acquisition completed. (none)",
-            peerState.name() + " holds the local groups of this node");
+            peerState.name() + " holds the local groups of this node",
+            "This node starts no group");
       }
       phaseTracker.transitionTo(
           new Phase.Stable(), peerState.name() + " has reported its resources");

@@ -134,7 +134,10 @@ public final class Standby {
 
   void logShutdownDelay() {
     outbox.logDecision(
-        WARN, "Shutdown delayed until current resource activity finishes.", describeState());
+        WARN,
+        "Shutdown delayed until current resource activity finishes.",
+        describeState(),
+        "The shutdown waits for a handover");
   }
 
   /** The sets that the peer has yet to stop before this node takes them. */
@@ -168,7 +171,11 @@ public final class Standby {
       String reason,
       Optional<HandoverReason> handoverReason) {
     transitionTo(new State.Asked(scope, now.plus(ANSWER_LIMIT)));
-    outbox.logDecision(INFO, "%s wants to go standby [%s]".formatted(self, scope.word()), reason);
+    outbox.logDecision(
+        INFO,
+        "%s wants to go standby [%s]".formatted(self, scope.word()),
+        reason,
+        "Handing over " + scope.describeFor(self));
     transmitter.sendWithExtraFields(
         new Body.AskResources(scope, Step.ME),
         Optional.empty(),
@@ -200,7 +207,8 @@ public final class Standby {
       case DONE -> onPeerDone(peerState, sequence, request, mayAgree);
       case NOT -> {
         if (state instanceof State.Asked) {
-          endExchange(WARN, "Standby request refused", peerState.name() + " cannot take over now");
+          cancelExchange(
+              WARN, "Standby request refused", peerState.name() + " cannot take over now");
         }
       }
     }
@@ -221,7 +229,8 @@ public final class Standby {
           "standby message [me] from %s ignored.  %s"
               .formatted(
                   peerState.name(), isIdle() ? "Other side is in flux." : "Standby in progress."),
-          isIdle() ? "one of the two nodes is not stable" : "this node is " + describeState());
+          isIdle() ? "one of the two nodes is not stable" : "this node is " + describeState(),
+          "Refusing a handover from " + peerState.name());
       sendRefusal(peerState, scope);
       return false;
     }
@@ -234,7 +243,8 @@ public final class Standby {
         "%s wants to go standby [%s]".formatted(peerState.name(), scope.word()),
         HandoverReason.of(message)
             .map(HandoverReason::description)
-            .orElse("requested by an operator or by auto_failback on the peer"));
+            .orElse("requested by an operator or by auto_failback on the peer"),
+        peerState.name() + " hands over " + scope.describeFor(peerState.name()));
     transmitter.send(new Body.AskResources(scope, Step.OTHER));
     return true;
   }
@@ -284,7 +294,8 @@ public final class Standby {
       outbox.logDecision(
           INFO,
           "standby: acquire [%s] resources from %s".formatted(scope.word(), peerState.name()),
-          "it has stopped them");
+          "it has stopped them",
+          "Taking over " + scope.describeFor(peerState.name()));
       ownership.take(scope.fromOtherViewpoint());
     } else if (state instanceof State.Released(Holdings given, _, _) && given == scope) {
       peerState.recordTaken(sequence, scope.fromOtherViewpoint());
@@ -297,10 +308,12 @@ public final class Standby {
   }
 
   private void completeHandover(LegacyPeerState peerState, Holdings scope) {
-    endExchange(
+    transitionTo(new State.Idle());
+    outbox.logDecision(
         INFO,
         "Other node completed standby takeover of %s resources.".formatted(scope.word()),
-        peerState.name() + " has started them");
+        peerState.name() + " has started them",
+        "The handover is complete");
   }
 
   private void logIgnoredStep(String stepName, LegacyPeerState peerState) {
@@ -317,7 +330,7 @@ public final class Standby {
       case State.Asked(_, Moment deadline) -> {
         if (now.hasReached(deadline)) {
           unanswered = true;
-          endExchange(
+          cancelExchange(
               WARN,
               "No reply to standby request.  Standby request cancelled.",
               "%s did not respond within %s"
@@ -348,7 +361,7 @@ public final class Standby {
       outbox.log(INFO, "Standby resource acquisition done [%s].".formatted(scope.word()));
       transmitter.send(new Body.AskResources(scope, Step.DONE));
     } else if (peerState.hasReportedHoldingAfter(sinceSequence, scope)) {
-      endExchange(
+      cancelExchange(
           WARN,
           "Standby resource acquisition cancelled.",
           peerState.name() + " declared this node dead and has taken the resources back");
@@ -378,7 +391,7 @@ public final class Standby {
       outbox.log(INFO, "Local standby process completed [%s].".formatted(current.scope().word()));
       transmitter.send(new Body.AskResources(current.scope(), Step.DONE));
     } else if (ownership.isBlockedByFailedStop(current.scope())) {
-      endExchange(ERROR, "Standby request cancelled.", "a resource failed to stop on this node");
+      cancelExchange(ERROR, "Standby request cancelled.", "a resource failed to stop on this node");
       ownership.take(current.given());
       onCancel.run();
     }
@@ -387,14 +400,14 @@ public final class Standby {
   private boolean endIfAbandoned(
       Moment now, LegacyPeerState peerState, Moment deadline, long sinceSequence) {
     if (now.hasReached(deadline)) {
-      endExchange(WARN, "Standby request cancelled.", "timed out waiting for the peer");
+      cancelExchange(WARN, "Standby request cancelled.", "timed out waiting for the peer");
       return true;
     }
     if (peerState.sendsClaims()
         && peerState.hasValidReport()
         && peerState.isStable()
         && peerState.reportSequence() > sinceSequence) {
-      endExchange(
+      cancelExchange(
           WARN, "Standby request cancelled.", peerState.name() + " has abandoned the handover");
       return true;
     }
@@ -405,7 +418,7 @@ public final class Standby {
   void cancel(String reason) {
     unanswered = false;
     if (!isIdle()) {
-      endExchange(INFO, "Cancelling pending standby operation", reason);
+      cancelExchange(INFO, "Cancelling pending standby operation", reason);
     }
   }
 
@@ -426,9 +439,9 @@ public final class Standby {
     unanswered &= !isMovingGroups();
   }
 
-  private void endExchange(Notice.Level level, String line, String reason) {
+  private void cancelExchange(Notice.Level level, String line, String reason) {
     transitionTo(new State.Idle());
-    outbox.logDecision(level, line, reason);
+    outbox.logDecision(level, line, reason, "The handover is cancelled");
   }
 
   Moment wakeAt() {

@@ -289,7 +289,8 @@ public final class Membership {
       outbox.logDecision(
           CRIT,
           "Cluster node %s returning after partition.".formatted(peer.name()),
-          "it was silent for %s but has not restarted".formatted(Formats.seconds(silence)));
+          "it was silent for %s but has not restarted".formatted(Formats.seconds(silence)),
+          "Node %s is in contact again".formatted(peer.name()));
     } else if (change == PeerChange.NONE
         && silence.compareTo(health.extendTimeout(policy.timing().warntime())) > 0) {
       outbox.log(
@@ -301,7 +302,11 @@ public final class Membership {
   private void reportStateChange(Peer peer, String before, Message heartbeat) {
     if (!peer.state().equals(before)) {
       outbox.logDecision(
-          INFO, "Status update for node %s: status %s".formatted(peer.name(), peer.state()), "");
+          INFO,
+          "Status update for node %s: status %s".formatted(peer.name(), peer.state()),
+          "",
+          "Node %s is %s"
+              .formatted(peer.name(), peer.state().equals(Peer.INIT) ? "starting" : peer.state()));
       outbox.recordStateChange(new StateChange.PeerStatus(peer.name(), peer.state()));
       outbox.add(new Action.RunHandler("status", heartbeat));
     }
@@ -347,7 +352,9 @@ public final class Membership {
         "no heartbeat was received for %s; the timeout is %s"
             .formatted(
                 Formats.seconds(now.since(peer.lastHeartbeatAt())),
-                Formats.seconds(failureTimeoutFor(peer))));
+                Formats.seconds(failureTimeoutFor(peer))),
+        "Node %s is %s"
+            .formatted(peer.name(), announcedShutdown ? "offline after its shutdown" : "dead"));
     if (!announcedShutdown) {
       Optional<Duration> silence =
           peer.hasBeenSeen() ? Optional.of(now.since(peer.lastHeartbeatAt())) : Optional.empty();

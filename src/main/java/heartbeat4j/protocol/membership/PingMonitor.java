@@ -131,7 +131,8 @@ public final class PingMonitor {
     outbox.logDecision(
         INFO,
         "Status update for node %s: status ping".formatted(name),
-        first ? "it replies to ping" : "it replies to ping again");
+        first ? "it replies to ping" : "it replies to ping again",
+        "Ping node %s is reachable".formatted(name));
     Body body = new Body.PingStatus(PING, node.node.kind());
     outbox.add(new Action.RunHandler("NS_st", Transmitter.syntheticMessage(name, body)));
     notifyClients(
@@ -176,7 +177,8 @@ public final class PingMonitor {
         "no ping reply was received for %s; the timeout is %s"
             .formatted(
                 Formats.seconds(now.since(node.lastReply)),
-                Formats.seconds(timeout(stallDetector.localHealth()))));
+                Formats.seconds(timeout(stallDetector.localHealth()))),
+        "Ping node %s is unreachable".formatted(name));
     if (answeredBefore) {
       outbox.log(INFO, "Link %s:%s dead.".formatted(name, name));
       outbox.add(new Action.NotifyLink(name, new LinkName(name.text()), /* up= */ false));

@@ -71,6 +71,16 @@ public enum Holdings {
     return word;
   }
 
+  /** These sets as the object of a sentence, from the viewpoint of that node. */
+  public String describeFor(NodeName node) {
+    return switch (this) {
+      case NONE -> "no groups";
+      case LOCAL -> "the groups that prefer " + node;
+      case FOREIGN -> "the groups that do not prefer " + node;
+      case ALL -> "all groups";
+    };
+  }
+
   /** Parses the argument of hb_takeover, from the taker's viewpoint; failback means local. */
   public static Optional<Holdings> parseTakeoverScope(String word) {
     return word.equals("failback")

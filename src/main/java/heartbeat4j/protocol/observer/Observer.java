@@ -145,7 +145,8 @@ public final class Observer {
           outbox.logDecision(
               INFO,
               "Heartbeat restart on node " + node.name(),
-              "its generation is " + node.peer().generation());
+              "its generation is " + node.peer().generation(),
+              "Node %s has restarted".formatted(node.name()));
         }
       }
       case RETURNED -> onNodeReturned(now, node);
@@ -162,7 +163,8 @@ public final class Observer {
       outbox.logDecision(
           INFO,
           "Status update for node %s: status %s".formatted(node.name(), node.stateText()),
-          "");
+          "",
+          "Node %s is %s".formatted(node.name(), node.stateText()));
     }
   }
 
@@ -176,7 +178,8 @@ public final class Observer {
         WARN,
         "Cluster node %s returning after partition.".formatted(node.name()),
         "it has not restarted; heartbeat4j would keep each group running on its preferred"
-            + " node and stop it only on the other node");
+            + " node and stop it only on the other node",
+        "Node %s is in contact again".formatted(node.name()));
   }
 
   private void dispatchByType(Moment now, ObservedPeer node, Message message) {
@@ -288,7 +291,8 @@ public final class Observer {
       outbox.logDecision(
           INFO,
           "%s wants to go standby [%s]".formatted(node.name(), request.scope().word()),
-          "an operator, ipfail or auto_failback requested it");
+          "an operator, ipfail or auto_failback requested it",
+          node.name() + " hands over " + request.scope().describeFor(node.name()));
     }
   }
 
@@ -337,7 +341,8 @@ public final class Observer {
     outbox.logDecision(
         WARN,
         "node %s: is dead".formatted(node.name()),
-        "no heartbeat for " + Formats.roundedDuration(now.since(node.peer().lastHeartbeatAt())));
+        "no heartbeat for " + Formats.roundedDuration(now.since(node.peer().lastHeartbeatAt())),
+        "Node %s is dead".formatted(node.name()));
     node.markDead(now);
     if (received) {
       recordExpectedFailback(node);

@@ -48,7 +48,24 @@ public final class PhaseTracker {
 
   public void transitionTo(Phase next, String reason) {
     phase = next;
-    next.logMessage().ifPresent(line -> outbox.logDecision(INFO, line, reason));
+    switch (next) {
+      case Phase.Init _, Phase.Starting _ -> {}
+      case Phase.Stable _ ->
+          outbox.logDecision(
+              INFO,
+              "local resource transition completed.",
+              reason,
+              "This node has joined the cluster");
+      case Phase.Leaving _ ->
+          outbox.logDecision(
+              INFO, "Giving up all HA resources.", reason, "This node is stopping all its groups");
+      case Phase.Left _ ->
+          outbox.logDecision(
+              INFO,
+              "All HA resources relinquished.",
+              reason,
+              "This node has stopped all its groups");
+    }
   }
 
   /** Returns to the initial phase to determine ownership again; the node remains a member. */
@@ -86,7 +103,10 @@ public final class PhaseTracker {
         INFO,
         "Local status now set to: 'active'",
         "the startup wait for peers has ended; resources found running: "
-            + resources.heldSets().word());
+            + resources.heldSets().word(),
+        "This node is active",
+        "the startup wait for peers has ended"
+            + (resources.heldSets() == Holdings.NONE ? "" : "; groups were already running here"));
     outbox.add(new Action.Joined());
     transitionTo(next, "communication is up");
   }

@@ -159,7 +159,8 @@ public final class ResourceSets {
       outbox.logDecision(
           INFO,
           "Cancelling pending standby operation",
-          other.name() + " " + Eligibility.notReadyReason(other).orElseThrow());
+          other.name() + " " + Eligibility.notReadyReason(other).orElseThrow(),
+          "The handover is cancelled");
       loggedOutgoing = Holdings.NONE;
       loggedIncoming = Holdings.NONE;
     }
@@ -173,7 +174,8 @@ public final class ResourceSets {
               ? "it has shut down cleanly"
               : other.state() instanceof PeerState.Off off
                   ? "it " + off.evidence().describe()
-                  : "no heartbeats are received from it");
+                  : "no heartbeats are received from it",
+          "Taking over from " + other.name());
     }
     peerWasGone = other.isGone(now);
   }

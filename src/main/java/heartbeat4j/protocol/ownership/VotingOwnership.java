@@ -309,7 +309,8 @@ public final class VotingOwnership implements OwnershipProtocol {
     outbox.logDecision(
         INFO,
         "Received shutdown notice from '%s'.".formatted(member.name()),
-        "it has stopped all its resources");
+        "it has stopped all its resources",
+        "Node %s has shut down".formatted(member.name()));
     member.recordShutdown();
   }
 

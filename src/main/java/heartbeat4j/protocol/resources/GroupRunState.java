@@ -104,8 +104,12 @@ final class GroupRunState {
   }
 
   /** Logs a start or stop. A change of owner has no cause here; the ownership protocol logs it. */
-  void logTransition(String prefix, String cause) {
-    outbox.logDecision(Notice.Level.INFO, prefix + line.current().toHaresourcesLine(), cause);
+  void logTransition(String prefix, String plainPrefix, String cause) {
+    outbox.logDecision(
+        Notice.Level.INFO,
+        prefix + line.current().toHaresourcesLine(),
+        cause,
+        plainPrefix + line.current().name());
   }
 
   /** Logs the restart of a resource whose monitor has failed. */

@@ -130,7 +130,7 @@ final class GroupStarts {
   }
 
   private void begin(List<Resource> addition, String reason, String loggedCause) {
-    runState.logTransition("Acquiring resource group: ", loggedCause);
+    runState.logTransition("Acquiring resource group: ", "Starting group ", loggedCause);
     wasRunning = runState.mayBeRunning();
     established &= wasRunning;
     markedLine = Optional.empty();
@@ -274,7 +274,11 @@ final class GroupStarts {
       outbox.log(ERROR, reason + " from " + resource.script() + " start");
       if (!isUnaffectedByAddition(failed.get())) {
         outbox.logDecision(
-            CRIT, "Giving up resources due to failure of " + resource.text(), reason);
+            CRIT,
+            "Giving up resources due to failure of " + resource.text(),
+            reason,
+            "Group %s has failed to start".formatted(line.current().name()),
+            result.describeFailure(Verb.START, resource));
         rollBack(now, result.describeFailure(Verb.START, resource));
         return;
       }

@@ -76,7 +76,7 @@ final class GroupStops {
 
   private void stopGroup(GroupState next, String reason, String loggedCause) {
     if (next == GroupState.STOPPED && !runState.isWanted()) {
-      runState.logTransition("Releasing resource group: ", loggedCause);
+      runState.logTransition("Releasing resource group: ", "Stopping group ", loggedCause);
     }
     line.setAddressesWithdrawn(false);
     runState.setFoundRunning(false);
@@ -243,7 +243,9 @@ final class GroupStops {
                       ? "still runs"
                       : "may still run",
                   line.current().name()),
-          records.of(resourceAt(index)).lastRun());
+          records.of(resourceAt(index)).lastRun(),
+          "%s has failed to stop, so group %s cannot start elsewhere"
+              .formatted(resourceAt(index), line.current().name()));
       if (removing) {
         removeFromBatch(index, stuck);
       }

@@ -61,7 +61,8 @@ public final class StopFailures {
         outbox.logDecision(
             CRIT,
             "Resource STOP failure. Reboot required!",
-            "group %s failed to stop, and on_stop_failure is reboot".formatted(group));
+            "group %s failed to stop, and on_stop_failure is reboot".formatted(group),
+            "Rebooting this node");
         outbox.log(CRIT, "Killing heartbeat ungracefully!");
         outbox.add(new Action.Reboot("group %s failed to stop".formatted(group)));
       }

@@ -1,6 +1,5 @@
 package heartbeat4j.tools.status;
 
-import heartbeat4j.protocol.model.status.OpenEnum;
 import heartbeat4j.protocol.model.status.Status;
 import heartbeat4j.protocol.model.status.StatusDocument;
 import heartbeat4j.protocol.model.status.StatusDocument.Decision;
@@ -160,7 +159,7 @@ record ExplainView(StatusDocument document, List<String> scriptErrors) {
         .admin()
         .standbySetting(node.name())
         .ifPresent(it -> lines.add("  standby       " + SettingsView.describeOrigin(it)));
-    lines.add("  holds         " + node.holdings().map(OpenEnum::text).orElse("unknown"));
+    lines.add("  owns          " + describeOwnedGroups(node));
     if (node.self() && document.condition().health() > 0) {
       lines.add("  condition     " + document.condition().detail());
     }
@@ -178,6 +177,18 @@ record ExplainView(StatusDocument document, List<String> scriptErrors) {
     return lines.toString();
   }
 
+  private String describeOwnedGroups(Node node) {
+    List<String> owned =
+        document.groups().stream()
+            .filter(it -> it.cluster().owners().contains(node.name()))
+            .map(GroupView::displayName)
+            .toList();
+    if (owned.isEmpty()) {
+      return node.self() || node.holdings().isPresent() ? "no group" : "unknown";
+    }
+    return String.join(", ", owned);
+  }
+
   private Stream<String> describeOutdatedNodes(Predicate<String> nodes) {
     return document.problems().stream()
         .filter(it -> it.code() == StatusProblem.Code.NODE_OUTDATED && nodes.test(it.subject()))
@@ -188,14 +199,16 @@ record ExplainView(StatusDocument document, List<String> scriptErrors) {
     return "by " + fence.device() + ": " + fence.describe();
   }
 
+  /** Adds the latest decisions in the order in which they were made. */
   private void addDecisions(StringJoiner lines, Predicate<Decision> filter) {
     List<Decision> newest =
-        document.newestDecisions(Integer.MAX_VALUE).stream()
+        document.decisions().reversed().stream()
+            .map(Decision::inPlainWords)
             .filter(filter)
             .limit(DECISIONS_MAX)
             .toList();
     lines.add(newest.isEmpty() ? "  no decisions yet" : "  last decisions");
-    for (Decision decision : newest) {
+    for (Decision decision : newest.reversed()) {
       StatusView.addDecision("    ", decision, lines);
     }
   }

@@ -71,7 +71,8 @@ public final class StatusFixture {
                 new Status.Decision(
                     new Moment(Duration.ofMinutes(29).toNanos()),
                     "node secondary: is dead",
-                    "it was silent")),
+                    "it was silent",
+                    Optional.empty())),
             differences);
     var daemon =
         StatusDocuments.DaemonState.passive(
@@ -159,7 +160,8 @@ public final class StatusFixture {
                 new Status.Decision(
                     new Moment(Duration.ofMinutes(29).toNanos()),
                     "take over 192.0.2.10",
-                    "this node is preferred")));
+                    "this node is preferred",
+                    Optional.empty())));
     return StatusDocuments.of(status, NOW, daemonState(), (_, _) -> OptionalLong.empty());
   }
 

@@ -10,6 +10,20 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class StatusTextTest {
+  @Test
+  void stateOfAUnitIsNeitherItsStatisticsNorItsJournal() {
+    String output =
+        """
+        x nginx.service - A web server
+             Active: failed (Result: signal) since Sat 2027-01-02 10:16:42 UTC; 3s ago
+                CPU: 21ms
+
+        Jan 02 10:16:42 alice systemd[1]: Stopped nginx.service - A web server.
+        """;
+
+    assertEquals("failed (Result: signal) according to systemd", StatusText.statePart(output));
+  }
+
   @ParameterizedTest
   @ValueSource(
       strings = {

@@ -37,10 +37,27 @@ public final class StatusText {
           "(?m)^(?: +Status: \".*"
               + "|[A-Z][a-z]{2} \\d\\d \\d\\d:\\d\\d:\\d\\d \\S+ \\S+:.*(?:\\n {16}.*)*+)\\n?");
 
+  private static final Pattern SYSTEMD_STATE =
+      Pattern.compile("(?m)^ +Active: (\\w+ \\([^)\\n]+\\))");
+
   private StatusText() {}
 
+  /**
+   * The part of the output whose last line gives the state. That of {@code systemctl status} ends
+   * with statistics and the journal instead.
+   */
+  public static String statePart(String output) {
+    String own = withoutJournal(output);
+    return SYSTEMD_STATE
+        .matcher(own)
+        .results()
+        .findFirst()
+        .map(it -> it.group(1) + " according to systemd")
+        .orElse(own);
+  }
+
   /** Removes what a script has only passed on from the journal, which describes the past. */
-  public static String withoutJournal(String output) {
+  static String withoutJournal(String output) {
     return QUOTED_BY_SYSTEMCTL.matcher(output).replaceAll("");
   }
 

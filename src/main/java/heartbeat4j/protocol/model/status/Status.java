@@ -282,6 +282,13 @@ public record Status(
       String detail,
       Optional<Duration> resultAge) {}
 
-  /** What was decided, and why. */
-  public record Decision(Moment at, String what, String reason) {}
+  /**
+   * What was decided, and why, as in the log.
+   *
+   * @param plain present if the log has Heartbeat's wording
+   */
+  public record Decision(Moment at, String what, String reason, Optional<Wording> plain) {}
+
+  /** A decision and its reason in the terms of the manual. */
+  public record Wording(String what, String because) {}
 }

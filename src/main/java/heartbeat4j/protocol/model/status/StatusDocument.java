@@ -337,8 +337,13 @@ public record StatusDocument(
     }
   }
 
-  /** A past decision with its age and reason. */
-  public record Decision(long agoMillis, String text, String reason) {}
+  /** A past decision with its age and reason; see {@link Status.Decision}. */
+  public record Decision(
+      long agoMillis, String text, String reason, Optional<Status.Wording> plain) {
+    public Decision inPlainWords() {
+      return plain.map(it -> new Decision(agoMillis, it.what(), it.because(), plain)).orElse(this);
+    }
+  }
 
   /** The traffic counters of one link, by name. */
   public record Counters(String link, SortedMap<String, Long> values) {

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 
 /** Collects the actions of one step in order, and the recent decisions with their reasons. */
 public final class Outbox {
@@ -55,11 +56,27 @@ public final class Outbox {
 
   /** Logs a decision and keeps it, with its reason, for {@code ha status}. */
   public void logDecision(Notice.Level level, String line, String reason) {
-    add(new Action.Announce(new Notice(level, line, reason)));
+    logAndKeep(level, new Status.Decision(now, line, reason, Optional.empty()));
+  }
+
+  /** Logs a decision in Heartbeat's wording; {@code ha explain} shows the plain line instead. */
+  public void logDecision(Notice.Level level, String line, String reason, String plainLine) {
+    logDecision(level, line, reason, plainLine, reason);
+  }
+
+  /** The same, for a decision whose reason has Heartbeat's wording too. */
+  public void logDecision(
+      Notice.Level level, String line, String reason, String plainLine, String plainReason) {
+    Status.Wording plain = new Status.Wording(plainLine, plainReason);
+    logAndKeep(level, new Status.Decision(now, line, reason, Optional.of(plain)));
+  }
+
+  private void logAndKeep(Notice.Level level, Status.Decision decision) {
+    add(new Action.Announce(new Notice(level, decision.what(), decision.reason())));
     if (decisions.size() == DECISIONS_MAX) {
       decisions.removeFirst();
     }
-    decisions.addLast(new Status.Decision(now, line, reason));
+    decisions.addLast(decision);
   }
 
   /** Notes a change for the history. */

@@ -169,7 +169,8 @@ public final class Fence {
             "STONITH of %s failed.  Retrying...".formatted(victim),
             ("%s; next attempt in %s; takeover is blocked; if you are sure"
                     + " that the node is off, run: ha fence-confirm %s")
-                .formatted(result.reason(), Formats.seconds(retryDelay), victim));
+                .formatted(result.reason(), Formats.seconds(retryDelay), victim),
+            "Fencing of node %s has failed".formatted(victim));
         transitionTo(new State.Due(now.plus(retryDelay)));
       }
     }

@@ -40,7 +40,10 @@ public final class FenceLog {
   public static void logFencing(
       Outbox outbox, FenceDevice device, NodeName node, String delaySuffix, String reason) {
     outbox.logDecision(
-        INFO, "Resetting node %s with [%s]%s".formatted(node, device.name(), delaySuffix), reason);
+        INFO,
+        "Resetting node %s with [%s]%s".formatted(node, device.name(), delaySuffix),
+        reason,
+        "Fencing node %s with %s%s".formatted(node, device.name(), delaySuffix));
   }
 
   /** Logs the decision to fence a dead node after a delay. */

@@ -1,7 +1,6 @@
 package heartbeat4j.protocol.safety.voting;
 
 import heartbeat4j.protocol.model.Moment;
-import java.util.Optional;
 
 /**
  * The lifecycle phase of this node with respect to resources.
@@ -60,16 +59,6 @@ public sealed interface Phase {
       case Leaving(boolean rejoin, _, _) -> rejoin;
       case Left(_, boolean rejoin, _) -> rejoin;
       case Init _, Starting _, Stable _ -> false;
-    };
-  }
-
-  /** The line that is logged when the phase begins. */
-  default Optional<String> logMessage() {
-    return switch (this) {
-      case Init _, Starting _ -> Optional.empty();
-      case Stable _ -> Optional.of("local resource transition completed.");
-      case Leaving _ -> Optional.of("Giving up all HA resources.");
-      case Left _ -> Optional.of("All HA resources relinquished.");
     };
   }
 
