@@ -64,7 +64,8 @@ final class ClusterClear {
     if (!result.isAccepted()) {
       return result;
     }
-    Map<NodeName, String> results = new TreeMap<>(Map.of(policy.self(), cleared));
+    Map<NodeName, String> results = new TreeMap<>();
+    results.put(policy.self(), cleared);
     Set<NodeName> awaited = new TreeSet<>();
     for (Peer peer : membership.peers()) {
       if (silent || !peer.isAlive() || peer.isShuttingDown()) {
