@@ -123,7 +123,7 @@ class StatusPageIT {
   }
 
   private static void awaitUnknown(Lab lab, LabBrowser browser) {
-    await(lab, browser, "UNKNOWN", "The state below is", " s old", "Recent failovers");
+    await(lab, browser, "UNKNOWN", "The state below is", " s old", "Recent moves");
     assertEquals(GREY, browser.evaluate(FILTER));
     assertTrue(browser.evaluate("document.title").startsWith("UNKNOWN"));
   }

@@ -75,6 +75,38 @@ class MemberChangeStatusTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({"true", "false"})
+  void absentNodeKeepsItsLastHeartbeatAndItsCleanStop(boolean clean) {
+    ClusterFile first = fileOf("alice bob carol");
+    cluster =
+        new EditedCluster(
+            new Random(1),
+            Faults.NONE,
+            first,
+            List.of(World.group("alice", "web")),
+            Sabotage.NONE,
+            World.NO_TRANSCRIPT);
+    cluster.machines(first).forEach(Machine::start);
+    cluster.run(15);
+    if (clean) {
+      cluster.machine("carol").shutdown();
+    } else {
+      cluster.machine("carol").powerCut();
+    }
+    cluster.run(20);
+
+    Machine alice = cluster.machine("alice");
+    cluster.edit(alice, fileOf("alice bob carol dave"));
+    alice.reloadFiles();
+    cluster.run(2);
+
+    StatusDocument.Node carol =
+        Verdicts.document(alice).orElseThrow().findNode("carol").orElseThrow();
+    assertTrue(carol.silentMillis().orElse(0) > 15_000, carol::toString);
+    assertEquals(clean, carol.shutDown());
+  }
+
   /** An adoption takes milliseconds, so the first samples are closest. */
   private void observe(long seconds) {
     long start = cluster.world().now();

@@ -78,6 +78,7 @@ final class DaemonComponents implements LinkListener {
   private final SilentPeerDiagnosis silentPeers;
   private final VipManager vips;
   private final GroupAges groupAges = new GroupAges();
+  private final GroupStartLookup groupStarts;
   private final MetricsService metrics;
   private final DiskCheck diskCheck;
   private final HostProblemRelay hostProblemRelay;
@@ -93,6 +94,7 @@ final class DaemonComponents implements LinkListener {
 
   DaemonComponents(DaemonContext context, SystemdNotifier systemd) {
     this.context = context;
+    this.groupStarts = new GroupStartLookup(context, this, groupAges);
     this.systemd = systemd;
 
     Path etc = context.options().paths().configuration();
@@ -362,6 +364,7 @@ final class DaemonComponents implements LinkListener {
   /** On the loop's thread, in each iteration. */
   void sampleGroupPlacements(Engine engine) {
     groupAges.sample(context.now(), engine.isSteady(), now -> recordPlacements(engine, now));
+    groupStarts.scheduleIfNeeded();
   }
 
   private List<GroupPlacement> recordPlacements(Engine engine, Moment now) {

@@ -1,13 +1,17 @@
 package heartbeat4j.daemon;
 
 import heartbeat4j.balancer.DirectorView;
+import heartbeat4j.config.model.Configuration;
 import heartbeat4j.config.model.Directive;
 import heartbeat4j.daemon.engine.Engine;
-import heartbeat4j.daemon.history.Failover;
+import heartbeat4j.daemon.history.HistoryReport;
+import heartbeat4j.daemon.history.RecentHistory;
 import heartbeat4j.daemon.monitoring.StatusSource;
 import heartbeat4j.daemon.runtime.DaemonContext;
+import heartbeat4j.linux.threads.Threads;
 import heartbeat4j.protocol.model.Durations;
 import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.NodeName;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -16,10 +20,12 @@ import java.util.concurrent.CompletableFuture;
 final class DaemonStatusSource implements StatusSource {
   private final DaemonContext context;
   private final DaemonComponents components;
+  private final RecentHistory history;
 
   private DaemonStatusSource(DaemonContext context, DaemonComponents components) {
     this.context = context;
     this.components = components;
+    this.history = components.historyService().newReader();
   }
 
   /** Returns the interface, so that verifying a caller loads no class of the listener. */
@@ -70,7 +76,23 @@ final class DaemonStatusSource implements StatusSource {
   }
 
   @Override
-  public List<Failover> failovers() {
-    return components.historyService().history().recentFailovers();
+  public CompletableFuture<Moves> requestMoves() {
+    return CompletableFuture.supplyAsync(this::readMoves, Threads.threadPerTask("history-reader"));
+  }
+
+  private Moves readMoves() {
+    Configuration configuration = context.configuration();
+    List<String> owners =
+        configuration.nodes().stream()
+            .filter(it -> !configuration.quorum().isWitness(it))
+            .map(NodeName::text)
+            .toList();
+    HistoryReport report = history.read(owners, configuration.groups());
+    return new Moves(
+        report.failovers(),
+        report.sources().stream()
+            .filter(it -> !it.included())
+            .map(HistoryReport.Source::node)
+            .toList());
   }
 }

@@ -5,10 +5,12 @@ import heartbeat4j.daemon.control.ControlAnswer;
 import heartbeat4j.daemon.control.ControlRequest;
 import heartbeat4j.daemon.control.HistoryIndex;
 import heartbeat4j.daemon.engine.Engine;
+import heartbeat4j.daemon.history.ClockReading;
 import heartbeat4j.daemon.history.EventKind;
 import heartbeat4j.daemon.history.History;
 import heartbeat4j.daemon.history.HistoryEvent;
 import heartbeat4j.daemon.history.PeerHistoryExchange;
+import heartbeat4j.daemon.history.RecentHistory;
 import heartbeat4j.daemon.history.StepRecorder;
 import heartbeat4j.daemon.runtime.DaemonContext;
 import heartbeat4j.protocol.membership.Peer;
@@ -19,6 +21,7 @@ import heartbeat4j.protocol.model.message.Body;
 import heartbeat4j.protocol.model.message.Message;
 import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.model.step.FenceResult;
+import java.io.IOException;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -164,6 +167,21 @@ final class HistoryService {
       Thread.currentThread().interrupt();
       return new ControlAnswer.Failed("interrupted");
     }
+  }
+
+  /** A reader for the daemon's own use; it shares the limits of the commands. */
+  RecentHistory newReader() {
+    return new RecentHistory(
+        ClockReading.system(), node -> (seconds, before) -> readPage(node, seconds, before));
+  }
+
+  private String readPage(String node, long seconds, long before) throws IOException {
+    ControlAnswer answer =
+        answerQuery(new ControlRequest.History(node, seconds, before), /* privileged= */ false);
+    if (answer instanceof ControlAnswer.Ok ok) {
+      return String.join("", ok.lines());
+    }
+    throw new IOException("the history of " + node + " is unavailable");
   }
 
   private HistoryIndex index() {

@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
@@ -158,8 +159,7 @@ class HistoryTest {
     buffer.add(new byte[RecordBuffer.BYTES_MAX]);
     buffer.add(record(numbered(2)));
     HistoryWriter writer =
-        new HistoryWriter(
-            new HistoryFiles(directory), buffer, Duration.ZERO, _ -> {}, warnings::add);
+        new HistoryWriter(new HistoryFiles(directory), buffer, Duration.ZERO, warnings::add);
 
     Thread thread = Thread.ofPlatform().daemon().start(writer::run);
     await(() -> last(directory) == 2);
@@ -197,15 +197,46 @@ class HistoryTest {
 
     History next = history(directory);
     next.start();
-    await(() -> !next.recentFailovers().isEmpty());
+    await(() -> !report(next).failovers().isEmpty());
 
     Failover failover = completed.getFirst();
     assertEquals("{DETECT=3000, FENCE=500, START=20, ANNOUNCE=22}", "" + failover.stageDurations());
     assertEquals(1_007_000, failover.startMillis());
     assertEquals(List.of(failover), completed);
-    assertEquals(List.of(failover), history.recentFailovers());
-    assertEquals(List.of(failover), next.recentFailovers());
     assertEquals(List.of(failover), report(next).failovers());
+  }
+
+  @Test
+  void groupRunsSinceItsLastStartNotSinceItsAdoption() throws InterruptedException {
+    History history = history(directory);
+    history.start();
+    record(history, 0, EventKind.RESOURCE_START, "", "web");
+    record(history, 0, EventKind.RESOURCE_START, "", "db");
+    record(history, 5000, EventKind.GROUP_STOPPED, "", "db");
+    record(history, 0, EventKind.GROUP_RUNNING, "", "web");
+    await(() -> stored.get() == 4);
+
+    assertEquals(OptionalLong.of(1_010_000), report(history).runningSince("web", "bob"));
+    assertEquals(OptionalLong.empty(), report(history).runningSince("web", "alice"));
+    assertEquals(OptionalLong.empty(), report(history).runningSince("db", "bob"));
+  }
+
+  @Test
+  void daemonKeepsTheMovesOfANodeThatNoLongerAnswers() throws InterruptedException {
+    History history = history(directory);
+    history.start();
+    record(history, 0, EventKind.GROUP_ACQUIRED, "alice", "web");
+    await(() -> stored.get() == 1);
+    List<HistoryCollector.Pages> answers =
+        new ArrayList<>(List.of(history::encodePage, (_, _) -> ""));
+    RecentHistory reader = new RecentHistory(this::clock, _ -> answers.removeFirst());
+
+    HistoryReport first = reader.read(List.of("bob"), List.of());
+    HistoryReport second = reader.read(List.of("bob"), List.of());
+
+    assertEquals(1, first.failovers().size());
+    assertEquals(first.failovers(), second.failovers());
+    assertFalse(second.sources().getFirst().included());
   }
 
   @Test

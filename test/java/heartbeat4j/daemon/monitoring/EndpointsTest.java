@@ -48,6 +48,7 @@ class EndpointsTest {
     StatusDocument document = StatusFixture.healthy();
     List<DirectorView.Service> services = List.of();
     List<Failover> failovers = List.of();
+    int historyReadings;
     boolean silent;
     boolean stalled;
 
@@ -77,8 +78,9 @@ class EndpointsTest {
     }
 
     @Override
-    public List<Failover> failovers() {
-      return failovers;
+    public CompletableFuture<Moves> requestMoves() {
+      historyReadings++;
+      return CompletableFuture.completedFuture(new Moves(failovers, List.of()));
     }
   }
 
@@ -373,6 +375,22 @@ class EndpointsTest {
     assertTrue(page.contains("+1.500 s") && page.contains("95 more"), page);
     assertFalse(page.contains("hunter") || page.contains("<b>") || page.contains("<i>"), page);
     assertTrue(page.length() < 40_000, page);
+  }
+
+  @Test
+  void historiesAreReadAgainOnlyAfterAChange() throws InterruptedException {
+    StatusEditor cluster = new StatusEditor().group("primary", "web");
+    daemon.document = cluster.document();
+    for (int i = 0; i < 5; i++) {
+      assertEquals(200, status("/"));
+      daemon.now = daemon.now.plus(Duration.ofSeconds(3));
+    }
+    assertEquals(1, daemon.historyReadings);
+
+    daemon.document = cluster.set("groups.0.ageMillis", "500").document();
+
+    assertEquals(200, status("/"));
+    assertEquals(2, daemon.historyReadings);
   }
 
   @Test

@@ -94,7 +94,7 @@ class StatusPageTest {
         "24:80 out 0 login failed",
         "22:80 drained",
         "21:80 in",
-        "2 groups from secondary failed",
+        "2 groups from secondary to primary failed",
         "The steps are those of 192.0.2.11.");
   }
 
@@ -127,7 +127,7 @@ class StatusPageTest {
 
     assertInOrder(
         text("recovered"),
-        "192.0.2.10 failed, but the group runs now",
+        "192.0.2.10 to primary failed, but the group runs now",
         "no node was running the group");
     String html = Files.readString(Path.of("target/status-page-recovered.html"));
     assertFalse(html.substring(html.indexOf("<main>")).contains("critical"), html);
@@ -146,9 +146,25 @@ class StatusPageTest {
 
     String text = text("large");
 
-    assertInOrder(text, "25 groups from secondary ok", "total 3.590 s", "192.0.2.11 from");
+    assertInOrder(
+        text, "25 groups from secondary to primary ok", "total 3.590 s", "192.0.2.11 from");
     assertEquals(2, text.split("declared dead", -1).length - 1);
     assertEquals(2, text.split("Group State Node", -1).length - 1);
+  }
+
+  @Test
+  void plannedMovesAreToldFromFailoversWhateverTheirTarget() throws IOException {
+    Failover failover = failover("Db#0123abcd", START, 100, Failover.Result.OK);
+    failovers.add(failover);
+    failovers.add(
+        new Failover(
+            "web", "primary", "secondary", "standby", failover.result(), failover.steps()));
+
+    assertInOrder(
+        text("moves"),
+        "Moves to dave may be missing",
+        "Planned move: web from primary to secondary ok",
+        "Failover: Db from secondary to primary ok");
   }
 
   private void losePeer() {
@@ -188,7 +204,7 @@ class StatusPageTest {
         StatusPage.render(
             PublicStatus.of(state),
             Optional.of(List.of(PublicStatus.VirtualService.of(service))),
-            failovers);
+            Optional.of(new StatusSource.Moves(failovers, List.of("dave"))));
     Files.writeString(Path.of("target/status-page-" + name + ".html"), html);
     assertFalse(html.contains("hunter"), html);
     return html.substring(html.indexOf("<body>"), html.indexOf("</main>"))

@@ -48,7 +48,7 @@ public final class History implements AutoCloseable {
   private final long startedAt;
   private final BlockingQueue<StoredEvent> queue = new ArrayBlockingQueue<>(QUEUE_MAX);
   private final RecordBuffer buffer = new RecordBuffer();
-  private final RecentFailovers failovers = new RecentFailovers();
+  private final OwnFailovers failovers = new OwnFailovers();
   private final List<Listener> listeners = new CopyOnWriteArrayList<>();
   private final HistoryWriter writer;
   private final Consumer<String> warnings;
@@ -83,14 +83,7 @@ public final class History implements AutoCloseable {
     this.clock = clock;
     this.warnings = warnings;
     this.startedAt = clock.get().uptimeMillis();
-    this.writer =
-        new HistoryWriter(
-            files,
-            buffer,
-            retryDelay,
-            earlier ->
-                runCatchingErrors(() -> failovers.loadFromRecords(node, earlier, clock.get())),
-            warnings);
+    this.writer = new HistoryWriter(files, buffer, retryDelay, warnings);
   }
 
   public void start() {
@@ -100,11 +93,6 @@ public final class History implements AutoCloseable {
 
   public void addListener(Listener listener) {
     listeners.add(listener);
-  }
-
-  /** The last takeovers by this node, including those of earlier daemons; oldest first. */
-  public List<Failover> recentFailovers() {
-    return failovers.list(clock.get());
   }
 
   /** Runs code that only feeds the history, so that a bug in it cannot end the calling thread. */

@@ -43,7 +43,11 @@ public final class HistoryCollector {
    * @param nodeCount how many nodes share the limit on events
    */
   public HistoryCollector(Supplier<ClockReading> clock, List<Group> groups, int nodeCount) {
-    this.pagesPerNode = Math.ceilDiv(PAGES_MAX, Math.max(1, nodeCount));
+    this(clock, groups, nodeCount, PAGES_MAX);
+  }
+
+  HistoryCollector(Supplier<ClockReading> clock, List<Group> groups, int nodeCount, int pagesMax) {
+    this.pagesPerNode = Math.ceilDiv(pagesMax, Math.max(1, nodeCount));
     this.clock = clock;
     this.groups = groups;
     this.names = ResourceLabels.labelResolver(groups);
@@ -154,6 +158,16 @@ public final class HistoryCollector {
       String node = events.getLast().node();
       nodes.add(new NodeEvents(node, now, now.wallMillis(), events));
       sources.add(new HistoryReport.Source(node, true, ""));
+    }
+  }
+
+  /** For each node that has not answered, uses the events that an earlier collector has of it. */
+  void fillGapsFrom(HistoryCollector earlier) {
+    for (HistoryReport.Source source : sources) {
+      if (!source.included()) {
+        nodes.removeIf(it -> it.node().equals(source.node()));
+        earlier.nodes.stream().filter(it -> it.node().equals(source.node())).forEach(nodes::add);
+      }
     }
   }
 

@@ -8,6 +8,7 @@ import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.resource.Resource;
 import java.util.HashSet;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -76,6 +77,24 @@ public record HistoryReport(
     kept.forEach(it -> steps.addAll(it.steps()));
     return new HistoryReport(
         sources, groups, events.stream().filter(event.or(steps::contains)).toList(), kept, labels);
+  }
+
+  /**
+   * The Unix time since which the group has run on that node; empty if it has stopped, or if its
+   * start is not among the events. A daemon that adopts a running group starts nothing.
+   */
+  public OptionalLong runningSince(String group, String node) {
+    OptionalLong since = OptionalLong.empty();
+    for (TimedEvent it : events) {
+      if (it.node().equals(node) && it.event().group().equals(group)) {
+        if (it.is(EventKind.RESOURCE_START)) {
+          since = OptionalLong.of(it.millis());
+        } else if (it.is(EventKind.GROUP_STOPPED)) {
+          since = OptionalLong.empty();
+        }
+      }
+    }
+    return since;
   }
 
   public boolean hasNode(String node) {

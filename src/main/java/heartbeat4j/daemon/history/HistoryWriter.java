@@ -22,7 +22,6 @@ final class HistoryWriter {
   private final HistoryFiles files;
   private final RecordBuffer buffer;
   private final Duration retryDelay;
-  private final Consumer<List<byte[]>> onLoad;
   private final Consumer<String> warnings;
   private final Semaphore wakeups = new Semaphore(0);
 
@@ -39,15 +38,10 @@ final class HistoryWriter {
   private long syncedAt = System.nanoTime();
 
   HistoryWriter(
-      HistoryFiles files,
-      RecordBuffer buffer,
-      Duration retryDelay,
-      Consumer<List<byte[]>> onLoad,
-      Consumer<String> warnings) {
+      HistoryFiles files, RecordBuffer buffer, Duration retryDelay, Consumer<String> warnings) {
     this.files = files;
     this.buffer = buffer;
     this.retryDelay = retryDelay;
-    this.onLoad = onLoad;
     this.warnings = warnings;
   }
 
@@ -95,7 +89,6 @@ final class HistoryWriter {
       List<byte[]> earlier = files.read();
       buffer.prependEarlierRecords(earlier);
       loaded = true;
-      onLoad.accept(earlier);
     }
   }
 

@@ -59,6 +59,11 @@ public final class ResourceLabels {
     };
   }
 
+  /** Removes the tag of {@link #hashSuffixLabeler}, with which a password could be guessed. */
+  public static String withoutTag(String label) {
+    return label.replaceFirst("#[0-9a-f]{" + 2 * TAG_BYTES + "}$", "");
+  }
+
   /**
    * Reverses {@link #hashSuffixLabeler} for the resources of these groups, unless a label is
    * ambiguous.

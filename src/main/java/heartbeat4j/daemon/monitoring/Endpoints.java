@@ -31,6 +31,7 @@ final class Endpoints {
   private final StatusSource source;
   private final DurationHistogram loopDelay;
   private final TakeoverStatistics takeovers;
+  private final MovesCache moves;
   private final GroupChangeTimes changeTimes = new GroupChangeTimes();
   private final SharedSnapshot<StatusSource.NodeState, PublicStatus> status;
   private final SharedSnapshot<List<DirectorView.Service>, List<VirtualService>> services;
@@ -44,6 +45,7 @@ final class Endpoints {
     this.source = source;
     this.loopDelay = loopDelay;
     this.takeovers = takeovers;
+    moves = new MovesCache(source);
     status =
         new SharedSnapshot<>(
             source::now, STATUS_AGE_MAX, source::requestNodeState, PublicStatus::of);
@@ -101,7 +103,7 @@ final class Endpoints {
     }
     String html =
         current.isPresent()
-            ? StatusPage.render(current.get(), services.get(), source.failovers())
+            ? StatusPage.render(current.get(), services.get(), moves.get(current.get()))
             : StatusPage.renderUnknown();
     Response response =
         Response.gzipped(

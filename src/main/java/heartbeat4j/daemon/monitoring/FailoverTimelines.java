@@ -5,6 +5,7 @@ import heartbeat4j.config.model.PublicNames;
 import heartbeat4j.daemon.history.EventKind;
 import heartbeat4j.daemon.history.Failover;
 import heartbeat4j.daemon.history.HistoryEvent;
+import heartbeat4j.daemon.history.ResourceLabels;
 import heartbeat4j.daemon.history.TimedEvent;
 import heartbeat4j.protocol.model.Formats;
 import heartbeat4j.protocol.model.resource.Resource;
@@ -12,8 +13,10 @@ import heartbeat4j.protocol.model.step.OwnershipReason;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 
-/** Draws this node's recent failovers on the status page, without arguments and script output. */
+/** Draws the cluster's recent moves on the status page, without arguments and script output. */
 final class FailoverTimelines {
   static final int FAILOVERS_MAX = 5;
 
@@ -33,7 +36,7 @@ final class FailoverTimelines {
           OwnershipReason.UNOWNED.code(), "no node was running the group",
           OwnershipReason.OPERATOR.code(), "requested by an operator",
           OwnershipReason.HEALTH.code(), "a health check or monitor failed",
-          OwnershipReason.PING_NODES.code(), "this node reached more ping nodes",
+          OwnershipReason.PING_NODES.code(), "the new owner reached more ping nodes",
           OwnershipReason.QUORUM.code(), "the owner lost quorum",
           OwnershipReason.CONFLICT.code(), "two nodes owned the group",
           OwnershipReason.CONFIGURATION.code(), "the configuration changed",
@@ -48,12 +51,21 @@ final class FailoverTimelines {
     this.status = status;
   }
 
-  /** Adds the section. The failovers are passed oldest first, and shown newest first. */
-  void addSection(List<Failover> all) {
+  /**
+   * Adds the section, with the newest move first. The moves are absent until they have been read.
+   */
+  void addSection(Optional<StatusSource.Moves> moves) {
+    List<Failover> all = moves.map(StatusSource.Moves::list).orElse(List.of());
     List<Incident> incidents = Incident.of(all.stream().filter(this::shouldShow).toList());
-    html.add("<section id=failovers><h2>Recent failovers to {}</h2>", status.self());
+    html.add("<section id=failovers><h2>Recent moves</h2>");
+    for (String node : moves.map(StatusSource.Moves::missingNodes).orElse(List.of())) {
+      html.add(
+          "<p class=note>Moves to {} may be missing: its history is unavailable.</p>",
+          ConfigText.printable(node));
+    }
     if (incidents.isEmpty()) {
-      html.add("<p class=note>None. <code>ha history</code> covers all nodes.</p>");
+      html.add(
+          "<p class=note>{}</p>", moves.isPresent() ? "None." : "The histories are being read.");
     }
     incidents.reversed().stream().limit(FAILOVERS_MAX).forEach(this::addTimeline);
     html.addOmittedNote(incidents.size(), FAILOVERS_MAX, "ha history");
@@ -93,9 +105,11 @@ final class FailoverTimelines {
 
   private void addHeading(String subject, Failover failover) {
     html.add(
-        "<h3>{}{} ",
+        "<h3>{}: {}{} to {} ",
+        describeKind(failover),
         subject,
-        failover.from().isEmpty() ? "" : " from " + ConfigText.printable(failover.from()));
+        failover.from().isEmpty() ? "" : " from " + ConfigText.printable(failover.from()),
+        ConfigText.printable(failover.to()));
     addResult(failover);
     html.add(
         "</h3><p class=note>{} &middot; {} &middot; <span class=time>total {}</span>",
@@ -113,6 +127,23 @@ final class FailoverTimelines {
                     part.code(),
                     Formats.secondsWithMillis(millis)));
     html.add("</p>");
+  }
+
+  private static String describeKind(Failover failover) {
+    return Stream.of(OwnershipReason.values())
+        .filter(it -> it.code().equals(failover.reason()))
+        .findFirst()
+        .map(FailoverTimelines::describeKind)
+        .orElse("Move");
+  }
+
+  /** Without the previous owner's events, a handover does not tell why that node gave way. */
+  private static String describeKind(OwnershipReason reason) {
+    return switch (reason) {
+      case OPERATOR, SHUTDOWN, STANDBY, FAILBACK, CONFIGURATION, MAINTENANCE -> "Planned move";
+      case NODE_FAILURE, HEALTH, PING_NODES, FAILED_START, QUORUM, CONFLICT, WATCHDOG -> "Failover";
+      case HANDOVER, UNOWNED, ALREADY_RUNNING, LEGACY_PEER -> "Move";
+    };
   }
 
   /** A failure is a matter of the past once its group runs, is disabled or has been removed. */
@@ -181,7 +212,7 @@ final class FailoverTimelines {
 
   private static String describeRedactedStep(TimedEvent step, String group) {
     HistoryEvent event = step.event().redacted().withGroup(group);
-    String resource = step.event().resource();
+    String resource = ResourceLabels.withoutTag(step.event().resource());
     if (resource.isEmpty()) {
       return event.describe();
     }

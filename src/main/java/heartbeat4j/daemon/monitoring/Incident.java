@@ -33,7 +33,9 @@ record Incident(List<Failover> failovers) {
   }
 
   private static boolean haveSameCause(Failover earlier, Failover later) {
-    if (!earlier.from().equals(later.from()) || !earlier.reason().equals(later.reason())) {
+    if (!earlier.from().equals(later.from())
+        || !earlier.to().equals(later.to())
+        || !earlier.reason().equals(later.reason())) {
       return false;
     }
     if (later.reason().equals(OwnershipReason.NODE_FAILURE.code())) {

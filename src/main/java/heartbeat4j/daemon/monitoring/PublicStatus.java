@@ -3,6 +3,7 @@ package heartbeat4j.daemon.monitoring;
 import heartbeat4j.balancer.DirectorView;
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.PublicNames;
+import heartbeat4j.daemon.history.ResourceLabels;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.model.status.ClusterCounts;
@@ -213,7 +214,9 @@ record PublicStatus(
   }
 
   private static String publicNameOf(String group, Map<String, String> names) {
-    return names.containsKey(group) ? names.get(group) : PublicNames.withoutArguments(group);
+    return names.containsKey(group)
+        ? names.get(group)
+        : PublicNames.withoutArguments(ResourceLabels.withoutTag(group));
   }
 
   /** Finds a group by its public name or its label. */

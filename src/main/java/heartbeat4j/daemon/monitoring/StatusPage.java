@@ -2,7 +2,6 @@ package heartbeat4j.daemon.monitoring;
 
 import heartbeat4j.daemon.control.Version;
 import heartbeat4j.daemon.control.status.AgeFormat;
-import heartbeat4j.daemon.history.Failover;
 import heartbeat4j.daemon.monitoring.PublicStatus.Node;
 import heartbeat4j.daemon.monitoring.PublicStatus.RealServer;
 import heartbeat4j.daemon.monitoring.PublicStatus.ResourceGroup;
@@ -58,7 +57,9 @@ final class StatusPage {
 
   /** The services are absent while the load balancer's thread is stalled. */
   static String render(
-      PublicStatus status, Optional<List<VirtualService>> services, List<Failover> failovers) {
+      PublicStatus status,
+      Optional<List<VirtualService>> services,
+      Optional<StatusSource.Moves> moves) {
     StatusPage page = new StatusPage();
     page.beginDocument(
         status.problems().verdict().name(),
@@ -69,7 +70,7 @@ final class StatusPage {
     page.addNodes(status);
     page.addGroups(status);
     page.addBalancer(services);
-    new FailoverTimelines(page.html, status).addSection(failovers);
+    new FailoverTimelines(page.html, status).addSection(moves);
     return page.endDocument();
   }
 

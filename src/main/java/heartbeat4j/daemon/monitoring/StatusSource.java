@@ -24,6 +24,14 @@ public interface StatusSource {
       String clusterName,
       List<NodeName> witnesses) {}
 
+  /**
+   * The recent moves in the whole cluster.
+   *
+   * @param list oldest first; they contain resource arguments
+   * @param missingNodes the nodes whose history could not be read
+   */
+  record Moves(List<Failover> list, List<String> missingNodes) {}
+
   /** A clock that also advances while the host is suspended. */
   Moment now();
 
@@ -33,6 +41,6 @@ public interface StatusSource {
   /** Queues one request on the load balancer's thread; empty without a load balancer. */
   CompletableFuture<List<DirectorView.Service>> requestVirtualServices();
 
-  /** The last takeovers by this node, oldest first; they contain resource arguments. */
-  List<Failover> failovers();
+  /** Reads the newest events of all nodes, on another thread. */
+  CompletableFuture<Moves> requestMoves();
 }

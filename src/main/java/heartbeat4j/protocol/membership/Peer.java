@@ -115,6 +115,11 @@ public final class Peer {
   private String advertisedLinks = "";
   private Optional<Duration> startupWait = Optional.empty();
 
+  /** From an earlier generation or daemon of this node; shown until the next heartbeat. */
+  private Optional<Moment> seenEarlierAt = Optional.empty();
+
+  private boolean shutDownEarlier;
+
   /** Derived by {@link AwaitedPeers} in each step. */
   private Optional<AwaitReason> awaitReason = Optional.empty();
 
@@ -134,6 +139,8 @@ public final class Peer {
     deadtime = memory.deadtime();
     addresses = memory.addresses();
     endpoints = memory.endpoints();
+    seenEarlierAt = memory.lastSeenAt();
+    shutDownEarlier = memory.shutDown();
   }
 
   /** Marks it dead from the start, as the daemon before a planned restart knew it to be. */
@@ -141,6 +148,9 @@ public final class Peer {
     beginGeneration(absent.generation());
     lastHeartbeatSequence = absent.beat();
     lastHeartbeatAt = absent.silentSince();
+    if (seenEarlierAt.isEmpty() && !absent.generation().equals(Generation.UNKNOWN)) {
+      seenEarlierAt = Optional.of(absent.silentSince());
+    }
     departed = absent.reason() == RestartState.Reason.SHUT_DOWN;
     setState(DEAD);
   }
@@ -180,7 +190,20 @@ public final class Peer {
 
   /** What this node's next generation must know about the peer. */
   PreviousGeneration.PeerMemory snapshotForRejoin() {
-    return new PreviousGeneration.PeerMemory(deadtime, addresses, endpoints);
+    return new PreviousGeneration.PeerMemory(
+        deadtime, addresses, endpoints, lastSeenAt(), wasLastSeenShuttingDown());
+  }
+
+  /** For the status: its last heartbeat, even if an earlier generation received it. */
+  public Optional<Moment> lastSeenAt() {
+    return seen ? Optional.of(lastHeartbeatAt) : seenEarlierAt;
+  }
+
+  /**
+   * For the status: as {@link #hasShutDownCleanly}, even if an earlier generation got the notice.
+   */
+  public boolean wasLastSeenShuttingDown() {
+    return hasShutDownCleanly() || (!seen && shutDownEarlier);
   }
 
   public NodeName name() {

@@ -1,10 +1,12 @@
 package heartbeat4j.protocol.membership;
 
+import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.message.AddressReport;
 import heartbeat4j.protocol.model.step.TakeoverWaits;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -25,8 +27,14 @@ public record PreviousGeneration(
    * What a peer last advertised; a planned restart lengthens its deadtime and lease.
    *
    * @param deadtime the silence after which the peer is to be declared dead
+   * @param lastSeenAt only for the status, like {@code shutDown}
    */
-  public record PeerMemory(Duration deadtime, AddressReport addresses, PeerEndpoints endpoints) {}
+  public record PeerMemory(
+      Duration deadtime,
+      AddressReport addresses,
+      PeerEndpoints endpoints,
+      Optional<Moment> lastSeenAt,
+      boolean shutDown) {}
 
   public PreviousGeneration {
     peers = Collections.unmodifiableSortedMap(new TreeMap<>(peers));

@@ -150,9 +150,7 @@ final class Snapshot {
       links.add(new StatusDocument.Link(link.text(), linkState != null && linkState.isUp()));
     }
     OptionalLong silentMillis =
-        peer.hasBeenSeen()
-            ? OptionalLong.of(now.since(peer.lastHeartbeatAt()).toMillis())
-            : OptionalLong.empty();
+        peer.lastSeenAt().stream().mapToLong(it -> now.since(it).toMillis()).findFirst();
     return new StatusDocument.Node(
         peer.name().text(),
         OpenEnum.of(Status.Kind.NORMAL),
@@ -164,6 +162,6 @@ final class Snapshot {
         links,
         Optional.of(peer.version()).filter(it -> !it.isEmpty()),
         policy.quorum().isWitness(peer.name()),
-        peer.hasShutDownCleanly());
+        peer.wasLastSeenShuttingDown());
   }
 }

@@ -86,4 +86,38 @@ class GroupAgesTest {
 
     assertEquals(OptionalLong.of(0), ages.ageMillis(at(1), WEB));
   }
+
+  @Test
+  void groupThatWasFoundRunningIsBackdatedOnce() {
+    sample(100, "alice", GroupState.RUNNING);
+
+    ages.backdate(ages.takeUndated().getFirst(), at(10), at(101));
+    sample(105, "alice", GroupState.RUNNING);
+
+    assertEquals(OptionalLong.of(100_000), ages.ageMillis(at(110), WEB));
+    assertEquals(List.of(), ages.takeUndated());
+  }
+
+  @Test
+  void restartDuringTheSearchForTheStartPrevails() {
+    sample(100, "alice", GroupState.RUNNING);
+    sample(102, "alice", GroupState.STARTING);
+    sample(103, "alice", GroupState.RUNNING);
+
+    ages.backdate(ages.takeUndated().getFirst(), at(10), at(101));
+
+    assertEquals(OptionalLong.of(7000), ages.ageMillis(at(110), WEB));
+  }
+
+  @Test
+  void adoptionAfterTheFirstSearchIsBackdatedToo() {
+    sample(100, "alice", GroupState.RUNNING);
+    ages.backdate(ages.takeUndated().getFirst(), at(10), at(101));
+    sample(102, "alice", GroupState.STARTING);
+    sample(103, "alice", GroupState.RUNNING);
+
+    ages.backdate(ages.takeUndated().getFirst(), at(10), at(104));
+
+    assertEquals(OptionalLong.of(100_000), ages.ageMillis(at(110), WEB));
+  }
 }

@@ -6,6 +6,7 @@ import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.status.GroupPlacement;
 import heartbeat4j.protocol.model.status.Status.GroupState;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +22,9 @@ public final class GroupAges {
   /** The last node to load a member list adopts its groups just after the change has ended. */
   private static final Duration ADOPTION_DELAY_MAX = Duration.ofSeconds(5);
 
+  /** A group that starts later than this after it was first seen running has really started. */
+  private static final Duration FIRST_ADOPTION_MAX = Duration.ofMinutes(2);
+
   /**
    * A placement and its beginning.
    *
@@ -31,6 +35,12 @@ public final class GroupAges {
   private Map<GroupName, Entry> entries = Map.of();
   private Moment nextSample = Moment.LONG_AGO;
   private Moment memberChangeAt = Moment.LONG_AGO;
+
+  /** Where and when this daemon has first seen each group running. */
+  private final Map<GroupName, Entry> firstRuns = new HashMap<>();
+
+  /** The placements that may have begun before this daemon, until they are taken. */
+  private final List<GroupPlacement> undated = new ArrayList<>();
 
   /** Cleared by the first sample of a steady state. */
   private boolean outdated = true;
@@ -62,6 +72,9 @@ public final class GroupAges {
     Map<GroupName, Entry> current = HashMap.newHashMap(placements.size());
     for (GroupPlacement placement : placements) {
       Entry before = entries.get(placement.group());
+      if (isRunning(placement) && (before == null || !before.placement().equals(placement))) {
+        recordRun(now, placement);
+      }
       current.put(
           placement.group(),
           before == null
@@ -69,7 +82,25 @@ public final class GroupAges {
               : next(now, before, placement));
     }
     entries = current;
+    firstRuns.keySet().retainAll(current.keySet());
     nextSample = now.plus(Durations.multiply(PAUSE_PER_GROUP, placements.size()));
+  }
+
+  private static boolean isRunning(GroupPlacement placement) {
+    return placement.owners().size() == 1 && placement.states().equals(List.of(GroupState.RUNNING));
+  }
+
+  /**
+   * A new daemon may see its group running, then starting while it adopts it, and running again.
+   */
+  private void recordRun(Moment now, GroupPlacement placement) {
+    Entry first =
+        firstRuns.computeIfAbsent(
+            placement.group(), _ -> new Entry(placement, now, Optional.empty()));
+    if (first.placement().equals(placement)
+        && !now.hasReached(first.since().plus(FIRST_ADOPTION_MAX))) {
+      undated.add(placement);
+    }
   }
 
   private Entry next(Moment now, Entry before, GroupPlacement placement) {
@@ -94,6 +125,31 @@ public final class GroupAges {
         && from.owners().containsAll(to.owners())
         && !to.disabled()
         && to.states().stream().allMatch(GroupState.STARTING::equals);
+  }
+
+  public boolean hasUndated() {
+    return !undated.isEmpty();
+  }
+
+  /** Removes and returns the groups that may have run long before this daemon saw them. */
+  public List<GroupPlacement> takeUndated() {
+    List<GroupPlacement> taken = List.copyOf(undated);
+    undated.clear();
+    return taken;
+  }
+
+  /**
+   * Moves the beginning of a placement back to the group's real start.
+   *
+   * @param askedAt when the search for that start began; a change since then prevails
+   */
+  public void backdate(GroupPlacement placement, Moment start, Moment askedAt) {
+    Entry entry = entries.get(placement.group());
+    if (entry != null && entry.placement().equals(placement) && askedAt.hasReached(entry.since())) {
+      entries.put(
+          placement.group(),
+          new Entry(placement, Moment.earlier(start, entry.since()), entry.beforeAdoption()));
+    }
   }
 
   /** Absent for a group that has not been sampled. */
