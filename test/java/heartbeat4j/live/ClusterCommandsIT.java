@@ -34,7 +34,7 @@ class ClusterCommandsIT {
   void clusterIsCreatedAndChangedWithoutLosingItsAddress() throws IOException {
     LabSsh.need();
     LabCondition.need("script", "bsdutils");
-    try (Lab hosts = Lab.up(Pair.JJ, 1, "alice", "bob", "carol")) {
+    try (Lab hosts = Lab.up(Pair.JJ, 1, "alice", "bob", "carol", "dave")) {
       lab = hosts;
       alice = lab.host("alice");
       bob = lab.host("bob");
@@ -65,7 +65,11 @@ class ClusterCommandsIT {
       applyAndUndoWithoutCarol();
       missChangeOfAScript(lab.host("carol"));
       powerOff(lab.host("carol"));
-      succeed(remove);
+      assertFails("ha node add dave --yes", "ha node replace carol NEW");
+      succeed("ha node replace carol dave --yes");
+      assertEquals("active", bob.statusOf(lab.host("dave")));
+      powerOff(lab.host("dave"));
+      succeed("ha node remove dave --yes");
 
       client.awaitAnswerFrom("alice");
       assertEquals(List.of("alice"), client.owners());

@@ -28,9 +28,9 @@ final class EditedCluster {
           Duration.ofMillis(250));
 
   private final World world;
-  private final List<Group> lines;
+  private List<Group> lines;
 
-  /** No daemon runs yet. */
+  /** No daemon runs yet. The machines are alice to erin, and frank if the first file lists him. */
   EditedCluster(
       Random random,
       Faults faults,
@@ -39,12 +39,13 @@ final class EditedCluster {
       Sabotage sabotage,
       Consumer<String> transcript) {
     this.lines = lines;
+    int machines = first.nodes().contains(NodeName.of("frank")) ? 6 : 5;
     this.world =
         new World(
             random,
             faults,
             TIMING,
-            ClusterSetup.heartbeat4jOnly(Failback.OFF, 5, 0),
+            ClusterSetup.heartbeat4jOnly(Failback.OFF, machines, 0),
             first.adapt(lines),
             sabotage,
             Method.CRC,
@@ -74,6 +75,18 @@ final class EditedCluster {
     Row row = Row.of(world);
     world.setRow(file.row().compareTo(row) > 0 ? file.row() : row);
     machine.edit(file, lines);
+  }
+
+  /** In the files of later edits, the lines of a member prefer its successor. */
+  void renameOwner(NodeName member, NodeName successor) {
+    lines =
+        lines.stream()
+            .map(
+                it ->
+                    it.preferredNode().equals(member)
+                        ? new Group(it.name(), successor, it.resources())
+                        : it)
+            .toList();
   }
 
   /** Replaces key 1 by key 2 on the members, in the three steps of {@code ha key rotate}. */

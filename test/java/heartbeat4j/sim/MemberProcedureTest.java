@@ -150,6 +150,87 @@ class MemberProcedureTest extends AbstractEditedClusterTest {
     assertReplacedByDave(after);
   }
 
+  /** The steps of {@code ha node replace bob dave}, after which bob boots with its old files. */
+  @ParameterizedTest
+  @CsvSource({
+    "alice bob witness:carol, true, dave carol alice, 1",
+    "alice bob witness:carol, false, dave alice carol, 1",
+    "alice bob witness:carol, true, dave carol alice, 40",
+    "alice bob witness:carol fence, true, dave carol alice, 40",
+    "alice bob witness:carol fence, false, dave alice carol, 40",
+    "alice bob witness:carol self_fence, true, dave carol alice, 40",
+    "alice bob witness:carol self_fence, true, dave alice carol, 1",
+    "alice bob carol self_fence, false, dave alice carol, 40",
+    "alice carol witness:bob, true, dave carol alice, 1",
+    "alice carol witness:bob fence, true, dave carol alice, 40",
+    "alice bob carol fence quorum_off, true, carol alice dave, 1",
+    "alice bob, true, alice dave, 3",
+    "alice bob fence, true, alice dave, 3",
+    "alice bob fence, false, alice dave, 3"
+  })
+  void stoppedNodeIsReplacedInOneStepThatStopsNoGroup(
+      String before, boolean dead, String order, int secondsBetweenNodes) {
+    start(before, DISK, MAIL);
+    Machine bob = cluster.machine("bob");
+    if (dead) {
+      bob.powerCut();
+    } else {
+      bob.shutdown();
+    }
+    cluster.run(60);
+    operations.clear();
+    String after = before.replace("bob", "dave");
+
+    cluster.renameOwner(name("bob"), name("dave"));
+    for (String node : order.split(" ")) {
+      reload(after, node);
+      cluster.run(secondsBetweenNodes);
+    }
+    cluster.run(40);
+    assertEquals(Optional.empty(), cluster.unmetCondition(parse(after)));
+    bob.start();
+    cluster.run(40);
+    bob.shutdown();
+    cluster.run(20);
+
+    assertReplacedByDave(after);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"fence", "self_fence"})
+  void secondDeadNodeCatchesUpAfterAReplacement(String protection) {
+    start("alice bob carol erin frank " + protection, DISK, MAIL);
+    List.of("bob", "erin").forEach(it -> cluster.machine(it).powerCut());
+    cluster.run(60);
+    operations.clear();
+    String after = "alice dave carol erin frank " + protection;
+
+    cluster.renameOwner(name("bob"), name("dave"));
+    load(after, "dave", "carol", "frank", "alice");
+    assertEquals(List.of(), obstacles("alice"));
+    cluster.machine("erin").start();
+    cluster.run(30);
+    assertTrue(obstacles("alice").contains(Kind.MEMBERS_DIFFER));
+    load(after, "erin");
+
+    assertReplacedByDave(after);
+  }
+
+  @Test
+  void successorThatFailsDuringTheReplacementStopsNoGroup() {
+    start("alice bob witness:carol self_fence", DISK, MAIL);
+    cluster.machine("bob").powerCut();
+    cluster.run(60);
+    operations.clear();
+    String after = "alice dave witness:carol self_fence";
+    load(after, "dave", "carol");
+
+    cluster.machine("dave").powerCut();
+    load(after, "alice", "dave");
+
+    assertReplacedByDave(after);
+  }
+
   private static boolean isOn(Group line, Operation operation) {
     return operation instanceof Operation.Script script
         && line.resources().contains(script.resource());

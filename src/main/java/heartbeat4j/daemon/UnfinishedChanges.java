@@ -43,10 +43,14 @@ final class UnfinishedChanges {
     List<NodeName> added = without(stored.nodes(), loaded.nodes());
     List<NodeName> removed = without(loaded.nodes(), stored.nodes());
     String difference = "ha.cf has \"%s\", but the daemon has \"%s\"; ".formatted(after, before);
+    String remedy = "to complete the change, run ";
+    if (added.size() == 1 && removed.size() == 1) {
+      return Optional.of(
+          difference + remedy + "ha node replace " + removed.getFirst() + " " + added.getFirst());
+    }
     if (added.size() + removed.size() > 1) {
       return Optional.of(difference + "undo that, and change one member at a time");
     }
-    String remedy = "to complete the change, run ";
     if (!added.isEmpty()) {
       NodeName node = added.getFirst();
       String option = after.witnesses().contains(node) ? " --witness" : "";

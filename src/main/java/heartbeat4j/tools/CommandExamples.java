@@ -57,6 +57,7 @@ public final class CommandExamples {
       ha reload | Load files that you have copied to this node yourself.
       ha node add carol --witness | Add carol, which votes but runs no groups.
       ha node remove carol | Stop heartbeat on carol, and remove it.
+      ha node replace bob dave | Let the new host dave take the place of bob.
       ha key rotate | Give all nodes a new key.
       ha demo | Watch bob take over from alice.
       ha demo --keep | Leave the two nodes running for your own experiments.

@@ -165,7 +165,7 @@ class ApplyTest {
     bob.off = false;
     bob.disableAndStop();
     bob.refusesLogin = true;
-    assertRefused("bob may be running", alice, Mode.SKIP_OFFLINE);
+    assertRefused("from bob, but its host may be up", alice, Mode.SKIP_OFFLINE);
     apply(alice, Mode.SKIP_OFFLINE, Mode.FORCE);
     bob.powerOff();
     alice.disableAndStop();
@@ -369,7 +369,7 @@ class ApplyTest {
   @CsvSource({"alice, alice bob dave", "bob, alice bob dave", "carol, alice bob", "bob, alice bob"})
   void oldMemberListIsRepairedFromAnyNode(String repairOn, String oldMembers) {
     cluster.startWith(List.of("alice", "bob", "carol"));
-    cluster.hosts.put("dave", cluster.new Host(root.resolve("dave"), "dave", "198.51.100.8"));
+    cluster.addHost("dave");
     cluster.host("dave").powerOff();
     Map<String, String> wanted = alice.onDisk();
     bob.powerOff();

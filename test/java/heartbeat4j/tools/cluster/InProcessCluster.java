@@ -83,11 +83,17 @@ final class InProcessCluster {
   GroupStatus groupState = GroupStatus.RUNNING;
   List<DaemonView.MonitorResult> monitorResults = List.of();
   private boolean querying;
+  private final Path root;
 
   InProcessCluster(Path root) {
-    for (String name : List.of("alice", "bob", "carol")) {
-      hosts.put(name, new Host(root.resolve(name), name, "198.51.100." + (5 + hosts.size())));
-    }
+    this.root = root;
+    List.of("alice", "bob", "carol").forEach(this::addHost);
+  }
+
+  Host addHost(String name) {
+    Host host = new Host(root.resolve(name), name, "198.51.100." + (5 + hosts.size()));
+    hosts.put(name, host);
+    return host;
   }
 
   Host host(String name) {

@@ -25,7 +25,9 @@ class InterruptedCommandsTest {
     ROTATE("alice bob", "alice bob"),
     ADD_WITNESS("alice bob", "alice bob carol"),
     ADD_SECOND("alice", "alice bob"),
-    REMOVE("carol alice bob", "alice bob");
+    REMOVE("carol alice bob", "alice bob"),
+    REPLACE("alice bob carol", "alice bob dave"),
+    REPLACE_IN_PAIR("alice carol", "alice bob");
 
     final String before;
     final String after;
@@ -43,6 +45,8 @@ class InterruptedCommandsTest {
         case ADD_WITNESS -> new NodeAddition(coordinator, "carol", true, false).run();
         case ADD_SECOND -> new NodeAddition(coordinator, "bob", false, false).run();
         case REMOVE -> new NodeRemoval(coordinator, "carol", false).run();
+        case REPLACE -> new NodeReplacement(coordinator, "carol", "dave", false).run();
+        case REPLACE_IN_PAIR -> new NodeReplacement(coordinator, "carol", "bob", false).run();
       }
     }
   }
@@ -59,13 +63,19 @@ class InterruptedCommandsTest {
   @ParameterizedTest
   @EnumSource
   void killedCommandCanBeRepeatedOnAnyNodeThatHasTheChange(Operation operation) {
-    boolean onlyAlice = operation == Operation.APPLY || operation == Operation.ADD_SECOND;
-    interruptAtEachCall(operation, Set.of("alice", "bob", "carol"), onlyAlice ? "alice" : "bob");
+    boolean onlyAlice =
+        Set.of(Operation.APPLY, Operation.ADD_SECOND, Operation.REPLACE_IN_PAIR)
+            .contains(operation);
+    interruptAtEachCall(
+        operation, Set.of("alice", "bob", "carol", "dave"), onlyAlice ? "alice" : "bob");
   }
 
   private void interruptAtEachCall(Operation operation, Set<String> lost, String repeatOn) {
     for (int calls = 0; ; calls++) {
       InProcessCluster cluster = new InProcessCluster(root.resolve(String.join("", lost) + calls));
+      if (operation == Operation.REPLACE) {
+        cluster.addHost("dave");
+      }
       if (operation != Operation.INIT) {
         cluster.startWith(List.of(operation.before.split(" ")));
       }

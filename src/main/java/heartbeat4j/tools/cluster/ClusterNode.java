@@ -168,6 +168,11 @@ final class ClusterNode {
     return HaCfText.of(presentText(ConfigFiles.HA_CF)).members();
   }
 
+  /** The members that its daemon has loaded, or else those in its ha.cf. */
+  List<String> membersInEffect() {
+    return daemon.map(DaemonView::members).orElseGet(this::members);
+  }
+
   /** Whether its daemon runs, and has loaded these members. */
   boolean runsWith(List<String> members) {
     return daemon.filter(it -> Set.copyOf(it.members()).equals(Set.copyOf(members))).isPresent();

@@ -9,6 +9,7 @@ import heartbeat4j.tools.remote.NodeException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -147,6 +148,12 @@ final class ConfigSource {
     List<String> different = differentNames(members, loaded);
     List<String> edited = different.stream().filter(it -> !changing.contains(it)).toList();
     String name = edited.getFirst();
+    Optional<String> replacement = replacementCommand(loaded, members);
+    if (replacement.isPresent()) {
+      return node.failure(
+          "its daemon has the members %s, but this ha.cf has %s; take back the edit of the members, or run %s"
+              .formatted(String.join(" ", loaded), String.join(" ", members), replacement.get()));
+    }
     return node.failure(
         ("its daemon has the members %s, but this ha.cf has %s; %schange one"
                 + " member at a time, with ha node %s %s")
@@ -156,6 +163,13 @@ final class ConfigSource {
                 different.size() > 1 ? "take back the edit of the members, and then " : "",
                 members.contains(name) ? "add" : "remove",
                 name));
+  }
+
+  /** Present if the second list has another name in place of exactly one of the first. */
+  static Optional<String> replacementCommand(List<String> from, List<String> to) {
+    List<String> different = differentNames(from, to);
+    return Optional.of("ha node replace " + String.join(" ", different))
+        .filter(_ -> different.size() == 2 && from.size() == to.size());
   }
 
   /** The names that are in only one of the lists. */

@@ -9,7 +9,6 @@ import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -106,10 +105,13 @@ final class Coordinator implements AutoCloseable {
 
   /** Connects to the nodes and locks them by name, so that one of two commands gets all locks. */
   List<ClusterNode> lockAll(Collection<String> names) {
-    print("Connecting to " + String.join(", ", names));
-    List<ClusterNode> all = names.stream().map(this::connect).toList();
-    all.stream().sorted(Comparator.comparing(it -> it.name)).forEach(this::lock);
-    return all;
+    ReachedMembers reached = new ReachedMembers(this);
+    reached.connect(List.copyOf(names));
+    Map<String, NodeException> failures = reached.failuresAmong(names);
+    if (!failures.isEmpty()) {
+      throw new AbsentMembers(this, failures).refusal();
+    }
+    return reached.all();
   }
 
   /** Locks the node, and then reads its three files and its status. */

@@ -1,6 +1,7 @@
 package heartbeat4j.tools.cluster;
 
 import heartbeat4j.config.ConfigFiles;
+import heartbeat4j.tools.agent.NodeNetwork;
 import heartbeat4j.tools.remote.NodeException;
 import heartbeat4j.tools.remote.Reachability;
 import java.util.List;
@@ -29,12 +30,12 @@ record DeathCheck(Coordinator coordinator, List<ClusterNode> others, String name
     return silent ? Optional.empty() : Optional.of("no address of it is known");
   }
 
-  /** The ucast destinations that belong to no other member. */
+  /** The ucast destinations of no other member. A new host may have another cluster's ha.cf. */
   private Stream<String> heartbeatAddresses() {
+    List<NodeNetwork> networks = others.stream().map(it -> it.network).toList();
     return others.stream()
+        .filter(it -> it.members().contains(coordinator.localName()))
         .map(it -> HaCfText.of(it.presentText(ConfigFiles.HA_CF)))
-        .flatMap(it -> it.select(HaCfText.Line::isUnicast).stream())
-        .map(it -> it.word(2))
-        .filter(host -> others.stream().noneMatch(it -> it.network.isNamedBy(host)));
+        .flatMap(it -> it.unicastDestinationsExcept(networks).stream());
   }
 }

@@ -2,6 +2,7 @@ package heartbeat4j.tools.cluster;
 
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.syntax.PlainText;
+import heartbeat4j.tools.agent.NodeNetwork;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -38,12 +39,30 @@ record HaCfText(List<Line> lines) {
       return words().stream().skip(1).anyMatch(word::equalsIgnoreCase);
     }
 
+    /** As {@link #mentions}, but also as the value of an option, or in quotation marks. */
+    boolean hasArgument(String value) {
+      return words().stream().skip(1).anyMatch(it -> valueOf(it).equalsIgnoreCase(value));
+    }
+
+    static String valueOf(String word) {
+      return word.replaceAll(".*=|\"", "");
+    }
+
     Line withWords(List<String> changed) {
       return changed.equals(words())
           ? this
           : new Line(
               String.join(" ", changed)
                   + (text.contains("#") ? " " + text.substring(text.indexOf('#')) : ""));
+    }
+
+    /** The words after the directive. A host may well be called "witness". */
+    List<String> names() {
+      return words().stream().skip(1).toList();
+    }
+
+    Line withNames(List<String> names) {
+      return withWords(Stream.concat(Stream.of(word(0)), names.stream()).toList());
     }
 
     Line withWord(int index, String word) {
@@ -109,6 +128,14 @@ record HaCfText(List<Line> lines) {
     return select(Line::isUnicast).stream()
         .collect(Collectors.groupingBy(Line::link, LinkedHashMap::new, Collectors.toList()))
         .values();
+  }
+
+  /** The ucast destinations that belong to none of these hosts. */
+  List<String> unicastDestinationsExcept(List<NodeNetwork> hosts) {
+    return select(Line::isUnicast).stream()
+        .map(it -> it.word(2))
+        .filter(destination -> hosts.stream().noneMatch(it -> it.isNamedBy(destination)))
+        .toList();
   }
 
   /** Replaces the selected lines one by one, in place; further lines follow the last of them. */

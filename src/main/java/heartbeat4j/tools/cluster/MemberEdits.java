@@ -12,6 +12,8 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Adds a member to the text of the files, or removes one. A repeated edit changes nothing. */
 final class MemberEdits {
@@ -68,6 +70,42 @@ final class MemberEdits {
             .formatted(node.name(), newcomer.name()));
   }
 
+  /** Lists the successor after the member, also in the checks that are limited to some nodes. */
+  static String listAlongside(String text, String member, String successor) {
+    HaCfText file = HaCfText.of(text);
+    boolean listed = file.members().contains(successor);
+    List<Line> lines = new ArrayList<>();
+    for (Line line : file.lines()) {
+      if (line.is("node", "witness") && !listed) {
+        lines.add(line.withNames(insertAfter(line.names(), member, successor)));
+      } else if (line.limitedTo().contains(member) && !line.limitedTo().contains(successor)) {
+        lines.add(line.withLimit(insertAfter(line.limitedTo(), member, successor)));
+      } else {
+        lines.add(line);
+      }
+    }
+    return new HaCfText(lines).text();
+  }
+
+  private static List<String> insertAfter(List<String> words, String anchor, String word) {
+    return words.stream()
+        .flatMap(it -> it.equalsIgnoreCase(anchor) ? Stream.of(it, word) : Stream.of(it))
+        .toList();
+  }
+
+  /** Gives the successor the member's place in each line of haresources. */
+  static String renameOwner(String text, String member, String successor) {
+    return GROUP
+        .matcher(text)
+        .replaceAll(
+            line ->
+                Matcher.quoteReplacement(
+                    Stream.of(line.group(2).split(",", -1))
+                        .map(it -> it.equalsIgnoreCase(member) ? successor : it)
+                        .distinct()
+                        .collect(Collectors.joining(",", line.group(1), ""))));
+  }
+
   /**
    * Removes a member from a node's ha.cf, with the links, checks and fence devices that are only
    * its own.
@@ -109,8 +147,8 @@ final class MemberEdits {
   static Optional<Line> withoutName(Line line, String name) {
     Predicate<String> other = it -> !it.equalsIgnoreCase(name);
     if (line.is("node", "witness")) {
-      List<String> words = line.words().stream().filter(other).toList();
-      return words.size() > 1 ? Optional.of(line.withWords(words)) : Optional.empty();
+      List<String> names = line.names().stream().filter(other).toList();
+      return names.isEmpty() ? Optional.empty() : Optional.of(line.withNames(names));
     }
     if (line.limitedTo().contains(name)) {
       List<String> nodes = line.limitedTo().stream().filter(other).toList();

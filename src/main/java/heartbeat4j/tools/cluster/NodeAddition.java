@@ -18,18 +18,41 @@ record NodeAddition(Coordinator coordinator, String name, boolean witness, boole
         Stream.concat(coordinator.members().stream(), Stream.of(name)).distinct().toList();
     List<ClusterNode> nodes = coordinator.lockAll(names);
     ClusterNode newcomer = coordinator.connect(name);
-    List<ClusterNode> members = nodes.stream().filter(it -> !it.equals(newcomer)).toList();
+    List<ClusterNode> members = withoutNewcomer(nodes);
+    ConfigSource.requireSameMembers(members, names, Set.of(name));
     requireReady(members, newcomer, names);
     List<String> risks = new ArrayList<>();
-    prepareFiles(members, newcomer, risks);
+    ConfigSource source = ConfigSource.all(coordinator);
+    source.offerTo(members);
+    addToFiles(source, members, newcomer, risks);
     risks.addAll(
         new UnrelatedEdits(
-                coordinator, newcomer.network, members.stream().map(it -> it.network).toList())
+                coordinator,
+                List.of(newcomer.network),
+                members.stream().map(it -> it.network).toList())
             .findRisks(newcomer.daemon.isPresent() ? nodes : members));
     Optional<ClusterState> obsolete = findObsoleteState(members, newcomer, risks);
-    Rollout rollout = new Rollout(coordinator, nodes);
+    NodeFiles.Validation verdict = review(nodes, newcomer, risks);
+    coordinator.refuseUnlessForced(risks, force);
+    coordinator.confirm();
+    obsolete.ifPresent(it -> it.discard(coordinator));
+    rollOut(nodes, newcomer, verdict);
+    awaitResult(nodes, verdict);
+  }
+
+  private List<ClusterNode> withoutNewcomer(List<ClusterNode> nodes) {
+    return nodes.stream().filter(it -> !it.name.equals(name)).toList();
+  }
+
+  private boolean isClusterRunning(List<ClusterNode> nodes) {
+    return withoutNewcomer(nodes).stream().anyMatch(it -> it.daemon.isPresent());
+  }
+
+  /** Shows and validates the wanted files, and inspects the newcomer, which is one of the nodes. */
+  NodeFiles.Validation review(List<ClusterNode> nodes, ClusterNode newcomer, List<String> risks) {
+    List<ClusterNode> members = withoutNewcomer(nodes);
     new Rollout(coordinator, members).printDifferences();
-    NodeFiles.Validation verdict = rollout.validate(risks);
+    NodeFiles.Validation verdict = new Rollout(coordinator, nodes).validate(risks);
     Guarantee guarantee = verdict.guarantee().orElseThrow();
     if (lacksFenceDevice(members, guarantee)) {
       risks.add(
@@ -39,36 +62,45 @@ record NodeAddition(Coordinator coordinator, String name, boolean witness, boole
               + " and run the command again");
     }
     risks.addAll(new ChangeReview(coordinator, nodes).run());
-    boolean running = members.stream().anyMatch(it -> it.daemon.isPresent());
-    if (running) {
+    if (isClusterRunning(nodes)) {
       risks.addAll(StartCheck.risksOfJoining(coordinator, newcomer));
       risks.addAll(new FirewallCheck(coordinator, nodes).findRisks());
     }
-    coordinator.refuseUnlessForced(risks, force);
-    coordinator.confirm();
-    obsolete.ifPresent(it -> it.discard(coordinator));
-    if (!running) {
-      rollout.run();
-      coordinator.print("The cluster is not running, so " + name + " was not started");
-      return;
-    }
-    if (verdict.needsMajority()) {
-      rollout.runWithStartOf(List.of(newcomer));
+    return verdict;
+  }
+
+  void rollOut(List<ClusterNode> nodes, ClusterNode newcomer, NodeFiles.Validation verdict) {
+    if (!isClusterRunning(nodes)) {
+      new Rollout(coordinator, nodes).run();
+    } else if (verdict.needsMajority()) {
+      new Rollout(coordinator, nodes).runWithStartOf(List.of(newcomer));
     } else {
       // The newcomer could fence members that do not list it. It gets its files only now,
       // because a reboot would start it.
+      List<ClusterNode> members = withoutNewcomer(nodes);
       new Rollout(coordinator, members).run();
+      if (!nodes.contains(coordinator.local())) {
+        // A node that replaces itself has no record of this change to pass on.
+        coordinator.setSource(members.getFirst(), false);
+      }
       new Rollout(coordinator, List.of(newcomer)).runWithStartOf(List.of(newcomer));
     }
+  }
+
+  void awaitResult(List<ClusterNode> nodes, NodeFiles.Validation verdict) {
+    if (!isClusterRunning(nodes)) {
+      coordinator.print("The cluster is not running, so " + name + " was not started");
+      return;
+    }
     new Convergence(coordinator, nodes).awaitAgreement();
-    coordinator.print("\n" + guarantee.describe(nodes.size()));
+    coordinator.print("\n" + verdict.guarantee().orElseThrow().describe(nodes.size()));
   }
 
   /**
    * The newcomer's state, if it belongs to another cluster, or to a membership that has ended. A
    * node that is still a member keeps it: its ledger may have promises that the others rely on.
    */
-  private Optional<ClusterState> findObsoleteState(
+  Optional<ClusterState> findObsoleteState(
       List<ClusterNode> members, ClusterNode newcomer, List<String> risks) {
     if (newcomer.daemon.isPresent() || members.isEmpty()) {
       return Optional.empty();
@@ -118,8 +150,7 @@ record NodeAddition(Coordinator coordinator, String name, boolean witness, boole
             .anyMatch(words -> !words.isEmpty() && !words.contains(name));
   }
 
-  private void requireReady(List<ClusterNode> members, ClusterNode newcomer, List<String> names) {
-    ConfigSource.requireSameMembers(members, names, Set.of(name));
+  void requireReady(List<ClusterNode> members, ClusterNode newcomer, List<String> names) {
     NodeRemoval.requireAllOrNoneRunning(members, newcomer.daemon.isPresent());
     if (newcomer
         .daemon
@@ -137,9 +168,9 @@ record NodeAddition(Coordinator coordinator, String name, boolean witness, boole
     }
   }
 
-  private void prepareFiles(List<ClusterNode> members, ClusterNode newcomer, List<String> risks) {
-    ConfigSource source = ConfigSource.all(coordinator);
-    source.offerTo(members);
+  /** Edits the files that the source has offered to the members, and derives the newcomer's. */
+  void addToFiles(
+      ConfigSource source, List<ClusterNode> members, ClusterNode newcomer, List<String> risks) {
     members.forEach(
         node ->
             node.edit(

@@ -9,8 +9,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "node",
     mixinStandardHelpOptions = true,
-    description = "Add a node to the cluster, or remove one.",
-    subcommands = {NodeCommand.Add.class, NodeCommand.Remove.class})
+    description = "Add, remove or replace a node.",
+    subcommands = {NodeCommand.Add.class, NodeCommand.Remove.class, NodeCommand.Replace.class})
 public final class NodeCommand {
   @Command(
       name = "add",
@@ -59,6 +59,38 @@ public final class NodeCommand {
     @Override
     void run(Coordinator coordinator) {
       new NodeRemoval(coordinator, nodeName(name), force).run();
+    }
+  }
+
+  @Command(
+      name = "replace",
+      description = {
+        "Give the place of a node or a witness to a new host; the old one may be dead.",
+        "Reaches the nodes with ssh. The new host gets the role of the old one and its lines in"
+            + " haresources, but not its fence device."
+      })
+  static final class Replace extends ClusterCommand {
+    @Parameters(
+        index = "0",
+        paramLabel = "OLD",
+        completionCandidates = CompletionPlaceholders.Nodes.class,
+        description = "The member, as in ha.cf.")
+    private String oldName;
+
+    @Parameters(
+        index = "1",
+        paramLabel = "NEW",
+        description = "The new host, as uname -n prints it.")
+    private String newName;
+
+    @Option(
+        names = "--force",
+        description = "Continue despite a reported risk, as with add and remove.")
+    private boolean force;
+
+    @Override
+    void run(Coordinator coordinator) {
+      new NodeReplacement(coordinator, nodeName(oldName), nodeName(newName), force).run();
     }
   }
 }

@@ -6,6 +6,7 @@ import heartbeat4j.protocol.model.status.GroupStatus;
 import heartbeat4j.protocol.model.status.OpenEnum;
 import heartbeat4j.tools.agent.DaemonView;
 import heartbeat4j.tools.agent.NodeFile;
+import heartbeat4j.tools.agent.NodeFiles;
 import heartbeat4j.tools.agent.NodeNetwork;
 import heartbeat4j.tools.remote.HaCommands;
 import heartbeat4j.tools.remote.NodeException;
@@ -38,7 +39,7 @@ record NodeRemoval(Coordinator coordinator, String name, boolean force) {
   }
 
   /** A node that was removed as dead may only have been cut off, and still run the groups. */
-  private void retireFormerMember(List<String> members) {
+  void retireFormerMember(List<String> members) {
     ClusterNode host;
     try {
       host = coordinator.connect(name);
@@ -98,51 +99,55 @@ record NodeRemoval(Coordinator coordinator, String name, boolean force) {
     coordinator.print(name + ": stopped heartbeat");
   }
 
-  private boolean listsDepartingNode(ClusterNode node) {
+  boolean listsDepartingNode(ClusterNode node) {
     return HaCfText.of(node.presentText(ConfigFiles.HA_CF)).members().contains(name)
         || node.daemon.filter(it -> it.members().contains(name)).isPresent();
   }
 
   /** Empty if it is dead, or no longer has this cluster's files. */
-  private Optional<ClusterNode> reachDepartingNode(List<ClusterNode> nodes) {
+  Optional<ClusterNode> reachDepartingNode(List<ClusterNode> nodes) {
     ClusterNode departing;
     try {
       departing = coordinator.connect(name);
     } catch (NodeException e) {
-      if (nodes.stream()
-          .flatMap(it -> it.daemon.stream())
-          .anyMatch(it -> it.silentMillis().containsKey(name))) {
+      if (sendsHeartbeatsTo(nodes)) {
         throw new NodeException(
             e.getMessage()
                 + "\n"
                 + name
                 + " still sends heartbeats; stop heartbeat there or power it"
-                + " off, and run the command again");
+                + " off, and run the command again\nnothing was changed");
       }
       Optional<String> doubt =
           force ? Optional.empty() : new DeathCheck(coordinator, nodes, name).findDoubt(e);
       if (doubt.isPresent()) {
         throw new NodeException(
             ("%s\n%s may still run groups: %s; repair the login or power it off, and"
-                    + " run the command again; --force treats it as dead")
+                    + " run the command again; --force treats it as dead\nnothing was changed")
                 .formatted(e.getMessage(), name, doubt.get()));
       }
       coordinator.print(e.getMessage());
-      coordinator.print(
-          "warning: "
-              + name
-              + " is treated as dead; make sure that it never starts heartbeat"
-              + " again with its old ha.cf");
+      warnOfReturn();
       return Optional.empty();
     }
     coordinator.lock(departing);
-    List<String> members =
-        departing
-            .daemon
-            .map(DaemonView::members)
-            .orElseGet(() -> HaCfText.of(departing.presentText(ConfigFiles.HA_CF)).members());
+    List<String> members = departing.membersInEffect();
     return Optional.of(departing)
         .filter(_ -> members.isEmpty() || nodes.stream().anyMatch(it -> members.contains(it.name)));
+  }
+
+  boolean sendsHeartbeatsTo(List<ClusterNode> nodes) {
+    return nodes.stream()
+        .flatMap(it -> it.control.status().stream())
+        .anyMatch(it -> it.silentMillis().containsKey(name));
+  }
+
+  void warnOfReturn() {
+    coordinator.print(
+        "warning: "
+            + name
+            + " is treated as dead; make sure that it never starts heartbeat"
+            + " again with its old ha.cf");
   }
 
   private void remove(List<ClusterNode> nodes, Optional<ClusterNode> departing) {
@@ -161,15 +166,46 @@ record NodeRemoval(Coordinator coordinator, String name, boolean force) {
     Rollout rollout = new Rollout(coordinator, nodes);
     rollout.printDifferences();
     List<String> risks = new ArrayList<>();
-    rollout
-        .validate(risks)
+    validate(rollout, risks)
         .guarantee()
         .filter(_ -> nodes.size() > 1)
         .ifPresent(it -> coordinator.print(it.describe(nodes.size())));
     risks.forEach(it -> coordinator.print("warning: " + it));
     List<String> refusals = new ArrayList<>(new ChangeReview(coordinator, nodes).run());
-    refusals.addAll(new UnrelatedEdits(coordinator, network, remaining).findRisks(nodes));
+    refusals.addAll(new UnrelatedEdits(coordinator, List.of(network), remaining).findRisks(nodes));
     coordinator.refuseUnlessForced(refusals, force);
+    confirmAndEvacuate(nodes, departing);
+    if (first.daemon.isPresent()) {
+      reassignGroups(nodes, first.control.status());
+    }
+    retireDuring(departing, rollout::run);
+  }
+
+  private NodeFiles.Validation validate(Rollout rollout, List<String> risks) {
+    try {
+      return rollout.validate(risks);
+    } catch (NodeException e) {
+      if (leavesEnoughMembers(coordinator.local(), name)) {
+        throw e;
+      }
+      throw new NodeException(
+          e.kind(),
+          "%s\ntoo few members would remain; run ha node replace %s NEW; the new host may have the same name"
+              .formatted(e.getMessage(), name));
+    }
+  }
+
+  /** Only selects advice; the validation of the files decides. */
+  static boolean leavesEnoughMembers(ClusterNode node, String departing) {
+    HaCfText file = HaCfText.of(node.presentText(ConfigFiles.HA_CF));
+    long members = file.members().stream().filter(it -> !it.equals(departing)).count();
+    long witnesses = file.namesOf("witness").stream().filter(it -> !it.equals(departing)).count();
+    return (witnesses == 0 || members - witnesses >= 2)
+        && (members >= 3 || !file.namesOf("self_fence").contains("watchdog"));
+  }
+
+  /** Asks the operator, stops the departing node, and waits until its groups run on these nodes. */
+  void confirmAndEvacuate(List<ClusterNode> nodes, Optional<ClusterNode> departing) {
     departing.ifPresent(this::requireTakeoverPossible);
     boolean mayBeNeeded = departing.filter(this::canRunGroups).isPresent();
     departing.filter(_ -> mayBeNeeded).ifPresent(this::requireNoGroupDown);
@@ -179,14 +215,21 @@ record NodeRemoval(Coordinator coordinator, String name, boolean force) {
       // The operator may have taken minutes to answer.
       coordinator.refuseUnlessForced(findContactRisks(nodes, departing), false);
     }
+    if (departing.isEmpty() && sendsHeartbeatsTo(nodes)) {
+      throw new NodeException(
+          name + " sends heartbeats again\nnothing was changed; run the command again");
+    }
     departing.ifPresent(this::stop);
-    if (first.daemon.isPresent()) {
+    if (nodes.getFirst().daemon.isPresent()) {
       coordinator.print("Waiting until no group is left on " + name);
       Convergence takeover = new Convergence(coordinator, nodes);
       (mayBeNeeded && !force ? takeover : takeover.exceptGroupsThatDidNotRun())
           .awaitTakeoverFrom(name);
-      reassignGroups(nodes, first.control.status());
     }
+  }
+
+  /** Changes the member list with the rollout, and takes the departing node's files and state. */
+  void retireDuring(Optional<ClusterNode> departing, Runnable rollout) {
     // This node keeps its files to the end, because a repeated command needs them.
     departing.filter(it -> !it.equals(coordinator.local())).ifPresent(this::retireFiles);
     rollout.run();
@@ -200,7 +243,8 @@ record NodeRemoval(Coordinator coordinator, String name, boolean force) {
     if (anotherRuns || nodes.stream().anyMatch(it -> it.daemon.isPresent())) {
       for (ClusterNode node : nodes) {
         if (node.daemon.isEmpty()) {
-          throw node.failure("heartbeat is not running; start it before you change the members");
+          throw node.failure(
+              "heartbeat is not running; start it before you change the members\nnothing was changed");
         }
       }
     }
@@ -210,7 +254,7 @@ record NodeRemoval(Coordinator coordinator, String name, boolean force) {
    * The departing node may be the deciding voter. Even if it is not, or is dead, the remaining
    * nodes can agree on the new list only if they all exchange heartbeats.
    */
-  private List<String> findContactRisks(List<ClusterNode> nodes, Optional<ClusterNode> departing) {
+  List<String> findContactRisks(List<ClusterNode> nodes, Optional<ClusterNode> departing) {
     Optional<String> obstacle = departing.flatMap(NodeRemoval::removalObstacle);
     if (obstacle.isPresent()) {
       return List.of("if %s stopped, %s".formatted(name, obstacle.get()));

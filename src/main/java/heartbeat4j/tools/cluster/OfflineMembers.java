@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Decides whether {@code ha apply} may leave the unreachable members behind.
+ * Decides whether a command may leave the unreachable members behind.
  *
  * @param nodes the members that were reached
  * @param failures why the others were not, by name
@@ -64,10 +64,10 @@ record OfflineMembers(
         Directive.INITDEAD,
         Directive.ADDRESS_LEASE),
     PLACEMENT(
-        "would move the groups by other rules",
-        Directive.GROUPS_MOVE,
-        Directive.AUTO_FAILBACK,
-        Directive.NICE_FAILBACK);
+        "could separate groups that must stay together, or stop running groups to reunite them",
+        Directive.GROUPS_MOVE),
+    FAILBACK(
+        "would move the groups by other rules", Directive.AUTO_FAILBACK, Directive.NICE_FAILBACK);
 
     private final String consequence;
 
@@ -109,8 +109,7 @@ record OfflineMembers(
     if (isEmpty()) {
       return;
     }
-    List<String> objections =
-        failures.keySet().stream().flatMap(it -> objectionsToSkipping(it, force)).toList();
+    List<String> objections = objectionsToSkipping(force);
     if (skipOffline && objections.isEmpty()) {
       if (!force && areAllOutdated(nodes)) {
         throw new NodeException(
@@ -130,7 +129,25 @@ record OfflineMembers(
             ? "nothing was changed; add --skip-offline to change resources and checks"
                 + " on the other nodes"
             : "nothing was changed; --skip-offline skips only a node that is off");
+    if (objections.isEmpty()) {
+      report.add(waysForward());
+    }
     throw new NodeException(String.join("\n", report));
+  }
+
+  /** Refuses unless these members are off. */
+  void requireOff(boolean force) {
+    List<String> objections = objectionsToSkipping(force);
+    if (!objections.isEmpty()) {
+      throw new NodeException(
+          Stream.concat(
+                  failures.values().stream().map(NodeException::getMessage), objections.stream())
+              .collect(Collectors.joining("\n", "", "\nnothing was changed")));
+    }
+  }
+
+  private String waysForward() {
+    return String.join("\n", new AbsentMembers(coordinator, failures).waysForward());
   }
 
   /** Whether each running daemon has missed a change, and no stopped node has newer files. */
@@ -143,21 +160,29 @@ record OfflineMembers(
             .noneMatch(stopped -> nodes.stream().anyMatch(it -> it.hasMissedChangeOf(stopped)));
   }
 
-  private Stream<String> objectionsToSkipping(String name, boolean force) {
-    if (nodes.stream()
+  /** A live member's address would answer the probes of the others, so it is reported alone. */
+  private List<String> objectionsToSkipping(boolean force) {
+    List<String> live = failures.keySet().stream().filter(this::sendsHeartbeats).toList();
+    return live.isEmpty()
+        ? failures.keySet().stream().flatMap(it -> doubtsAboutSilentNode(it, force)).toList()
+        : live.stream().map(AbsentMembers::describeLiveMember).toList();
+  }
+
+  private boolean sendsHeartbeats(String name) {
+    return nodes.stream()
         .flatMap(it -> it.daemon.stream())
-        .anyMatch(it -> it.silentMillis().containsKey(name))) {
+        .anyMatch(it -> it.silentMillis().containsKey(name));
+  }
+
+  private Stream<String> doubtsAboutSilentNode(String name, boolean force) {
+    Optional<String> doubt =
+        force
+            ? Optional.empty()
+            : new DeathCheck(coordinator, nodes, name).findDoubt(failures.get(name));
+    if (doubt.isPresent()) {
       return Stream.of(
-          name
-              + " still sends heartbeats; repair the login, or if the node has just"
-              + " failed, wait until ha status shows it as dead");
-    }
-    if (!force
-        && new DeathCheck(coordinator, nodes, name).findDoubt(failures.get(name)).isPresent()) {
-      return Stream.of(
-          name
-              + " may be running; repair the login, or power the host off;"
-              + " --force treats it as off");
+          "no heartbeats arrive from %s, but its host may be up: %s; repair the login, or power the host off; --force treats it as off"
+              .formatted(name, doubt.get()));
     }
     if (nodes.stream().allMatch(it -> it.daemon.isEmpty())) {
       return Stream.of(
@@ -184,8 +209,8 @@ record OfflineMembers(
     if (!objections.isEmpty()) {
       throw new NodeException(
           String.join("\n", objections)
-              + "\nnothing was changed; take that back, or wait until all members"
-              + " are up; if a member is gone for good, use ha node remove");
+              + "\nnothing was changed; take that back to apply the rest now\n"
+              + waysForward());
     }
     if (withRecord.isEmpty()) {
       coordinator.print(
@@ -285,8 +310,8 @@ record OfflineMembers(
     if (verdict.needsMajority() && nodes.size() <= failures.size()) {
       throw new NodeException(
           ("only %d of %d members are reachable, and the others may be running without"
-                  + " them\nnothing was changed; --skip-offline needs a majority")
-              .formatted(nodes.size(), nodes.size() + failures.size()));
+                  + " them\nnothing was changed; --skip-offline needs a majority\n%s")
+              .formatted(nodes.size(), nodes.size() + failures.size(), waysForward()));
     }
   }
 

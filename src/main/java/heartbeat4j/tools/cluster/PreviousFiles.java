@@ -108,9 +108,12 @@ record PreviousFiles(Coordinator coordinator, List<ClusterNode> nodes, ClusterNo
     List<String> different = ConfigSource.differentNames(old, members);
     if (!different.isEmpty()) {
       String name = different.getFirst();
+      String command =
+          ConfigSource.replacementCommand(members, old)
+              .orElse((old.contains(name) ? "ha node add " : "ha node remove ") + name);
       throw new NodeException(
-          "%s changed the members; to reverse it, run ha node %s %s\nnothing was changed"
-              .formatted(reference.change(), old.contains(name) ? "add" : "remove", name));
+          "%s changed the members; to reverse it, run %s\nnothing was changed"
+              .formatted(reference.change(), command));
     }
     if (!KeyFile.parse(textOf(reference.files(), ConfigFiles.AUTHKEYS))
         .equals(KeyFile.parse(textOf(after, ConfigFiles.AUTHKEYS)))) {

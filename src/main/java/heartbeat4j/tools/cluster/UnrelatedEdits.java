@@ -18,10 +18,11 @@ import java.util.stream.Stream;
  * member. Comments and layout are no edit. The lines that do concern it are ignored, because the
  * operator or an interrupted command may have changed them on any node.
  *
- * @param subject the node that joins or leaves; it has no addresses if it is unreachable
+ * @param subjects the nodes that join or leave; one that is unreachable has no addresses
  * @param others the other members
  */
-record UnrelatedEdits(Coordinator coordinator, NodeNetwork subject, List<NodeNetwork> others) {
+record UnrelatedEdits(
+    Coordinator coordinator, List<NodeNetwork> subjects, List<NodeNetwork> others) {
   /** Call when the wanted files of these nodes are set. */
   List<String> findRisks(List<ClusterNode> nodes) {
     List<String> unloaded = nodes.stream().flatMap(this::findUnloadedEdits).toList();
@@ -41,15 +42,16 @@ record UnrelatedEdits(Coordinator coordinator, NodeNetwork subject, List<NodeNet
             ? "run ha apply on %s first, or undo the edit".formatted(node.name)
             : "undo the edit, and apply it after this change of the members";
     String risk = "%s: %s has an edit that is not loaded and does not concern %s; %s%s";
+    String names = String.join(" or ", subjectNames());
     if (node.loaded.isEmpty()) {
       return findByStatus(node, membersLoaded).stream()
-          .map(it -> risk.formatted(node.name, it, subject.name(), remedy, ""));
+          .map(it -> risk.formatted(node.name, it, names, remedy, ""));
     }
     return ClusterNode.THREE_FILES.stream()
         .flatMap(
             name ->
                 compare(node, name, node.loaded, node.present).stream()
-                    .map(lines -> risk.formatted(node.name, name, subject.name(), remedy, lines)));
+                    .map(lines -> risk.formatted(node.name, name, names, remedy, lines)));
   }
 
   /** A daemon of 4.2.0 keeps no copy of its files, so only some settings can be compared. */
@@ -124,10 +126,22 @@ record UnrelatedEdits(Coordinator coordinator, NodeNetwork subject, List<NodeNet
               ? isRelatedLink(line, file, other) || node.network.isNamedBy(line.word(2))
               : line.is("stonith_host") && isRelatedDevice(line, other);
       if (!related) {
-        MemberEdits.withoutName(line, subject.name()).ifPresent(it -> lines.addAll(normalize(it)));
+        withoutSubjects(line).ifPresent(it -> lines.addAll(normalize(it)));
       }
     }
     return lines.stream().sorted().toList();
+  }
+
+  private Optional<Line> withoutSubjects(Line line) {
+    Optional<Line> rest = Optional.of(line);
+    for (String name : subjectNames()) {
+      rest = rest.flatMap(it -> MemberEdits.withoutName(it, name));
+    }
+    return rest;
+  }
+
+  private List<String> subjectNames() {
+    return subjects.stream().map(NodeNetwork::name).distinct().toList();
   }
 
   private static List<String> normalize(Line line) {
@@ -148,9 +162,12 @@ record UnrelatedEdits(Coordinator coordinator, NodeNetwork subject, List<NodeNet
   }
 
   private boolean isSubject(String host) {
-    return subject.addresses().isEmpty()
-        ? others.stream().noneMatch(it -> it.isNamedBy(host))
-        : subject.isNamedBy(host);
+    return subjects.stream()
+        .anyMatch(
+            subject ->
+                subject.addresses().isEmpty()
+                    ? others.stream().noneMatch(it -> it.isNamedBy(host))
+                    : subject.isNamedBy(host));
   }
 
   /** A stonith device has a line for the subject, or one line that lists all hosts. */
@@ -164,7 +181,7 @@ record UnrelatedEdits(Coordinator coordinator, NodeNetwork subject, List<NodeNet
 
   private List<String> wordsWithoutSubject(Line line) {
     return line.words().stream()
-        .filter(it -> !it.replaceFirst(".*=", "").equalsIgnoreCase(subject.name()))
+        .filter(it -> subjectNames().stream().noneMatch(Line.valueOf(it)::equalsIgnoreCase))
         .toList();
   }
 
@@ -187,7 +204,8 @@ record UnrelatedEdits(Coordinator coordinator, NodeNetwork subject, List<NodeNet
     boolean shortened =
         others.size() <= 2 && one.size() != other.size() && one.getFirst().equals(other.getFirst());
     return !one.equals(other)
-        && (shortened || one.contains(subject.name()) || other.contains(subject.name()));
+        && (shortened
+            || subjectNames().stream().anyMatch(it -> one.contains(it) || other.contains(it)));
   }
 
   private static List<String> nodesOf(String line) {
