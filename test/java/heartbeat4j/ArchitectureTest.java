@@ -137,7 +137,7 @@ class ArchitectureTest {
       tools.plan                      protocol.* config.diagnostics config.* daemon.control.* \
                                       daemon.config tools.common tools.admin
       tools.decode                    protocol.model.message protocol.wire.auth protocol.wire
-      tools.demo                      linux
+      tools.demo                      protocol.model.step linux daemon.history
       tools.remote                    linux config.model daemon.control daemon.config
       tools.report                    protocol.* linux config.* balancer.config daemon.control \
                                       daemon.config tools.common tools.remote

@@ -62,8 +62,8 @@ class TidyTest {
           // Fixed markers in a file, a stream or a field, which writer and reader share.
           + " CreationCheck Heartbeat3Notes KeyRotation PeerVersion ProcessTransport ScriptText"
           + " ResourceAdapters SecretValues StrayChecks"
-          // Released wording: that of earlier versions, and the log lines of Heartbeat.
-          + " OlderDaemonStatus OlderNodeReplies DemoHostMonitor";
+          // The wording of earlier versions.
+          + " OlderDaemonStatus OlderNodeReplies";
 
   private static final List<Source> SOURCES = new ArrayList<>();
 

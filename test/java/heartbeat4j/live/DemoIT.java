@@ -56,9 +56,14 @@ class DemoIT {
     String text = demo("unshare", "-m", "bash", "-c", hide, "bash").mustSucceed().text();
 
     assertTrue(text.contains("POWER CUT"), text);
-    assertTrue(text.contains("client: answered by secondary"), text);
-    String end = text.substring(text.indexOf("3. Primary returns"));
-    assertTrue(end.contains("client: answered by primary"), text);
+    assertTrue(text.contains("client: answered by bob"), text);
+    String end = text.substring(text.indexOf("3. alice returns"));
+    assertTrue(end.contains("client: answered by alice"), text);
+    if (Program.underTest() != Program.C) {
+      assertTrue(text.contains("bob: declares alice dead"), text);
+      assertTrue(text.contains("bob: takes over the group"), text);
+      assertTrue(end.contains("alice: becomes the owner of the group"), text);
+    }
     String manual = end.lines().toList().getLast().replaceAll(".* in ", "");
     assertTrue(Files.readString(Path.of(manual)).contains("\n## Set up a cluster\n"), manual);
     assertEquals(before, countDemoDirectories());
@@ -83,7 +88,7 @@ class DemoIT {
     if (output.exit() == 4) {
       assertTrue(output.text().contains("sudo ha demo"), output.text());
     } else {
-      assertTrue(output.mustSucceed().text().contains("3. Primary returns"));
+      assertTrue(output.mustSucceed().text().contains("3. alice returns"));
     }
   }
 }

@@ -55,8 +55,8 @@ class InstallationIT {
       assertTrue(version.contains(HOME + "/runtime"), version);
       assertTrue(version.contains(expectedBuild()), version);
       String demo = run(host, "ha demo --fast");
-      assertTrue(demo.contains("client: answered by secondary"), demo);
-      assertTrue(demo.contains("3. Primary returns"), demo);
+      assertTrue(demo.contains("client: answered by bob"), demo);
+      assertTrue(demo.contains("3. alice returns"), demo);
 
       format.remove(host).mustSucceed();
       String left = "find /usr/bin /usr/sbin /usr/lib -maxdepth 1 -name heartbeat4j -o ";

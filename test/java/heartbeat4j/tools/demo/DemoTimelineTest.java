@@ -12,16 +12,16 @@ class DemoTimelineTest {
   @Test
   void eventsAreSortedAndTimedRelativeToTheStart() {
     timeline.setStartTime(1_000_000);
-    timeline.add(1_900_000, "client: answered by secondary");
-    timeline.add(1_500_000, "secondary: node primary: is dead");
-    timeline.add(990_000, "client: last answer, from primary");
+    timeline.add(1_900_000, "client: answered by bob");
+    timeline.add(1_500_000, "bob: node alice: is dead");
+    timeline.add(990_000, "client: last answer, from alice");
 
     assertEquals(
         List.of(
-            "      -10 ms  client: last answer, from primary",
+            "      -10 ms  client: last answer, from alice",
             "       +0 ms  begin",
-            "     +500 ms  secondary: node primary: is dead",
-            "     +900 ms  client: answered by secondary"),
+            "     +500 ms  bob: node alice: is dead",
+            "     +900 ms  client: answered by bob"),
         timeline.lines());
   }
 

@@ -9,7 +9,7 @@ class DemoTimingTest {
   void configurationNamesBothHostsAndTheTimings() {
     String haCf = new DemoTiming("50ms", "400ms", "1").renderHaCf();
 
-    assertTrue(haCf.contains("node primary secondary\n"), haCf);
+    assertTrue(haCf.contains("node alice bob\n"), haCf);
     assertTrue(haCf.contains("keepalive 50ms\ndeadtime 400ms\ninitdead 1\n"), haCf);
   }
 }

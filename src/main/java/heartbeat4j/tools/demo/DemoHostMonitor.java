@@ -1,31 +1,16 @@
 package heartbeat4j.tools.demo;
 
+import heartbeat4j.daemon.history.ClockReading;
+import heartbeat4j.daemon.history.HistoryCollector;
+import heartbeat4j.daemon.history.TimedEvent;
 import heartbeat4j.linux.threads.Threads;
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.List;
 
-/** Monitors one demo host: the relevant lines of its log, and its virtual IP. */
+/** Monitors one demo host: its daemon's history, and its virtual IP. */
 final class DemoHostMonitor {
-  private static final long POLL_MILLIS = 5;
-
-  /** Log lines of Heartbeat. The daemon keeps their wording, because monitoring matches them. */
-  private static final Pattern HEARTBEAT_LINE =
-      Pattern.compile(
-          ".*?(?:info|WARN|notice|ERROR|CRIT): (node \\S+: is dead"
-              + "|Resources being acquired from .*"
-              + "|(?:local|remote) resource transition completed\\."
-              + "|Local status now set to: 'active'"
-              + "|Heartbeat shutdown complete.*"
-              + "|Status update for node \\S+: status active"
-              + "|mach_down takeover complete for .*).*",
-          Pattern.CASE_INSENSITIVE);
-
   private final DemoTimeline timeline;
   private final String host;
   private boolean hasAddress;
@@ -66,52 +51,17 @@ final class DemoHostMonitor {
     // A lease renewal is reported like a new address; show only changes.
     if (poweredOn && added != hasAddress) {
       hasAddress = added;
-      String change = added ? "has the address " : "gave up the address ";
+      String change = added ? "adds the virtual IP " : "removes the virtual IP ";
       timeline.add(DemoTimeline.nowMicros(), host + ": " + change + DemoHosts.VIP);
     }
   }
 
-  /** Follows the log until the hosts are removed; a power cut does not disturb it. */
-  void followLog(DemoHosts hosts) {
-    Path log = hosts.hostDirectory(host).resolve("log/ha-log");
-    Threads.start("demo monitor", () -> pollLog(log));
-  }
-
-  private void pollLog(Path log) {
-    long position = 0;
-    try {
-      while (Files.isDirectory(log.getParent())) {
-        if (Files.exists(log)) {
-          position = readNewLogLines(log, position);
-        }
-        Thread.sleep(POLL_MILLIS);
-      }
-    } catch (IOException | InterruptedException e) {
-      // The demo is over.
-      return;
-    }
-  }
-
-  private long readNewLogLines(Path log, long position) throws IOException {
-    try (RandomAccessFile file = new RandomAccessFile(log.toFile(), "r")) {
-      long end = file.length();
-      if (end <= position) {
-        return position;
-      }
-      byte[] appended = new byte[(int) Math.min(end - position, 1 << 20)];
-      file.seek(position);
-      file.readFully(appended);
-      String text = new String(appended, StandardCharsets.ISO_8859_1);
-      int completeLength = text.lastIndexOf('\n') + 1;
-      text.substring(0, completeLength).lines().forEach(this::recordEvent);
-      return position + completeLength;
-    }
-  }
-
-  private void recordEvent(String line) {
-    Matcher matcher = HEARTBEAT_LINE.matcher(line);
-    if (matcher.matches()) {
-      timeline.add(DemoTimeline.nowMicros(), host + ": " + matcher.group(1));
+  /** Adds the daemon's events; the timeline drops those of earlier steps. Heartbeat 3 has none. */
+  void readHistory(DemoHosts hosts) throws IOException {
+    HistoryCollector collector = new HistoryCollector(ClockReading.system(), List.of(), 1);
+    collector.readFiles(hosts.hostDirectory(host).resolve("lib"));
+    for (TimedEvent event : collector.buildReport().events()) {
+      DemoNarration.describe(event).ifPresent(it -> timeline.add(event.millis() * 1000, it));
     }
   }
 }

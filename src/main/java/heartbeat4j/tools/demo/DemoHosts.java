@@ -15,7 +15,7 @@ import java.util.Map;
 final class DemoHosts implements AutoCloseable {
   static final String LAB = "demo";
   static final String VIP = "198.51.100.100";
-  static final List<String> NAMES = List.of("primary", "secondary");
+  static final List<String> NAMES = List.of("alice", "bob");
 
   private static final Duration SCRIPT_TIMEOUT = Duration.ofMinutes(5);
 
@@ -29,9 +29,11 @@ final class DemoHosts implements AutoCloseable {
     this.script = DemoProgram.hostsScript().orElseThrow();
   }
 
+  /** The hosts have a PATH of their own, on which they might not find this JVM. */
   Map<String, String> environment() {
     return Map.of(
         "LAB", LAB,
+        "JAVA_HOME", System.getProperty("java.home"),
         "LAB_ROOT", root.toString(),
         "LAB_ETC", program.configTemplateDirectory().toString(),
         "LAB_PATH", program.commandDirectory().toString());
@@ -46,12 +48,12 @@ final class DemoHosts implements AutoCloseable {
   }
 
   void createAndConfigure(DemoTiming timing) throws IOException {
-    runHostsScript("up", "primary", "secondary");
+    runHostsScript("up", "alice", "bob");
     for (String host : NAMES) {
       Path directory = hostDirectory(host).resolve("ha.d");
       writeFile(directory.resolve("ha.cf"), "rw-r--r--", timing.renderHaCf());
       writeFile(directory.resolve("authkeys"), "rw-------", "auth 1\n1 sha1 only-a-demo\n");
-      writeFile(directory.resolve("haresources"), "rw-r--r--", "primary " + VIP + "/24/eth0\n");
+      writeFile(directory.resolve("haresources"), "rw-r--r--", "alice " + VIP + "/24/eth0\n");
     }
   }
 

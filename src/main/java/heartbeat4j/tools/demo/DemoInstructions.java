@@ -10,17 +10,18 @@ final class DemoInstructions {
 
   static void print(PrintWriter out, DemoHosts hosts, boolean userNamespace) throws IOException {
     String root = hosts.environment().get("LAB_ROOT");
+    String javaHome = hosts.environment().get("JAVA_HOME");
     String prefix = userNamespace ? nsenterPrefix(hosts) : "";
     out.println();
     out.println("The hosts are still running. Try these commands:");
     out.println(
-        "  demo() { %senv LAB=%s LAB_ROOT=%s bash %s \"$@\"; }"
-            .formatted(prefix, DemoHosts.LAB, root, hosts.script()));
-    out.println("  demo run primary cl_status rscstatus     # any command on a host");
-    out.println("  demo run primary hb_standby              # a planned move");
-    out.println("  demo power_cut primary; demo power_on primary");
-    out.println("  demo cut primary; demo heal primary      # the cable of eth0");
-    out.println("  demo run switch ping " + DemoHosts.VIP + "     # the client");
+        "  demo() { %senv LAB=%s LAB_ROOT=%s JAVA_HOME=%s bash %s \"$@\"; }"
+            .formatted(prefix, DemoHosts.LAB, root, javaHome, hosts.script()));
+    out.println("  demo run alice ha status                 # any command on a host");
+    out.println("  demo run alice ha standby --wait         # a planned move; ha online ends it");
+    out.println("  demo power_cut alice; demo power_on alice");
+    out.println("  demo cut alice; demo heal alice          # the cable of eth0");
+    out.println("  demo run switch ping " + DemoHosts.VIP + "      # the client");
     out.println("  demo help                                # list all commands");
     out.println("  demo down                                # remove them");
   }

@@ -19,7 +19,7 @@ final class DemoScenario {
   private final DemoHosts hosts;
   private final DemoTiming timing;
   private final DemoScreen screen;
-  private final DemoTimeline timeline = new DemoTimeline("hosts are built");
+  private final DemoTimeline timeline = new DemoTimeline("alice and bob are switched on");
   private final DemoClient client = new DemoClient(timeline);
   private final Map<String, DemoHostMonitor> monitors = new TreeMap<>();
   private final Map<String, String> power = new TreeMap<>();
@@ -49,14 +49,15 @@ final class DemoScenario {
   }
 
   private void printIntroduction() {
-    screen.printLine("Two hosts on this machine, each with its own network, processes and files:");
-    screen.printLine("  primary    198.51.100.5    serves %s".formatted(DemoHosts.VIP));
-    screen.printLine("  secondary  198.51.100.6    takes over when primary fails");
-    screen.printLine("  client     198.51.100.254  pings %s every 20 ms".formatted(DemoHosts.VIP));
+    screen.printLine("Two nodes on this machine, each with its own network, processes and files:");
+    screen.printLine(
+        "  alice   198.51.100.5    runs a group with the virtual IP %s".formatted(DemoHosts.VIP));
+    screen.printLine("  bob     198.51.100.6    takes over when alice fails");
+    screen.printLine("  client  198.51.100.254  pings %s every 20 ms".formatted(DemoHosts.VIP));
     screen.printLine(
         "  ha.cf: keepalive %s, deadtime %s, auto_failback on"
             .formatted(timing.keepalive(), timing.deadtime()));
-    screen.printLine("  haresources: primary %s/24/eth0".formatted(DemoHosts.VIP));
+    screen.printLine("  haresources: alice %s/24/eth0".formatted(DemoHosts.VIP));
     screen.printLine("");
   }
 
@@ -64,13 +65,11 @@ final class DemoScenario {
     hosts.createAndConfigure(timing);
     client.start(hosts);
     for (String host : DemoHosts.NAMES) {
-      DemoHostMonitor monitor = new DemoHostMonitor(timeline, host);
-      monitors.put(host, monitor);
-      monitor.followLog(hosts);
+      monitors.put(host, new DemoHostMonitor(timeline, host));
       startDaemon(host);
     }
-    awaitRepliesFrom("primary");
-    printStepTimeline("1. Both start");
+    awaitRepliesFrom("alice");
+    printStepTimeline("1. Both nodes start");
   }
 
   private void startDaemon(String host) throws IOException {
@@ -81,22 +80,22 @@ final class DemoScenario {
 
   private void demonstrateTakeover() throws IOException {
     client.resetLongestGap();
-    timeline.beginStep("POWER CUT: every process of primary dies at once");
-    monitors.get("primary").setPoweredOn(false);
-    hosts.runHostsScript("power_cut", "primary");
-    timeline.setStartTime(hosts.powerCutMicros("primary"));
-    power.put("primary", "OFF");
-    awaitRepliesFrom("secondary");
-    printStepTimeline("2. Primary loses power");
+    timeline.beginStep("POWER CUT: every process of alice dies at once");
+    monitors.get("alice").setPoweredOn(false);
+    hosts.runHostsScript("power_cut", "alice");
+    timeline.setStartTime(hosts.powerCutMicros("alice"));
+    power.put("alice", "OFF");
+    awaitRepliesFrom("bob");
+    printStepTimeline("2. alice loses power");
   }
 
   private void demonstrateFailback() throws IOException {
     client.resetLongestGap();
-    timeline.beginStep("primary is switched on again");
-    hosts.runHostsScript("power_on", "primary");
-    startDaemon("primary");
-    awaitRepliesFrom("primary");
-    printStepTimeline("3. Primary returns");
+    timeline.beginStep("alice is switched on again");
+    hosts.runHostsScript("power_on", "alice");
+    startDaemon("alice");
+    awaitRepliesFrom("alice");
+    printStepTimeline("3. alice returns");
   }
 
   private void awaitRepliesFrom(String host) throws IOException {
@@ -132,7 +131,10 @@ final class DemoScenario {
     return text + DemoHosts.VIP + " is answered by " + client.respondingHost();
   }
 
-  private void printStepTimeline(String title) {
+  private void printStepTimeline(String title) throws IOException {
+    for (DemoHostMonitor monitor : monitors.values()) {
+      monitor.readHistory(hosts);
+    }
     screen.printLine(title);
     List<String> lines = timeline.lines();
     lines.forEach(screen::printLine);

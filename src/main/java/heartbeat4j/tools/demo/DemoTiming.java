@@ -11,7 +11,7 @@ record DemoTiming(String keepalive, String deadtime, String initdead) {
         initdead %s
         auto_failback on
         bcast eth0
-        node primary secondary
+        node alice bob
         """
         .formatted(keepalive, deadtime, initdead);
   }
