@@ -41,7 +41,10 @@ class AotCacheIT {
       String copy = "mkdir tmp copy; tar -C '%s' --exclude='*.aot*' -c . | tar -C copy -x";
       run(host, copy.formatted(Program.HOME.toAbsolutePath())).mustSucceed();
 
-      makeArchives(host, RECORDING_JAVA.formatted("true"), "").mustSucceed();
+      String progress =
+          makeArchives(host, RECORDING_JAVA.formatted("true"), "").mustSucceed().text();
+      assertEquals(
+          5, progress.lines().filter(it -> it.matches("  Step \\d of 5: .*")).count(), progress);
       assertEquals("loading commands.aot", run(host, "copy/bin/heartbeat -V").line());
       assertEquals("loading heartbeat-daemon.aot", run(host, "copy/bin/heartbeat -f").line());
       String installed = listFiles(host);
