@@ -34,6 +34,9 @@ find_java() {
     done
     echo "${0##*/}: no Java $java_wanted or newer found. Install openjdk-25-jre-headless" \
         "(or Temurin 25), or set JAVA_HOME to one." >&2
+    if [ -n "${SUDO_USER:-}" ] && [ -z "${JAVA_HOME:-}" ]; then
+        echo "${0##*/}: sudo removes JAVA_HOME; to keep it, use: sudo --preserve-env=JAVA_HOME $0" >&2
+    fi
     exit 1
 }
 

@@ -92,6 +92,19 @@ class LauncherTest extends LauncherLayout {
     assertTrue(outcome.output().contains("openjdk-25-jre-headless"), outcome.output());
   }
 
+  @Test
+  void withoutJavaUnderSudoTheReadmesWayToKeepJavaHomeIsNamed() throws Exception {
+    environment.put("PATH", pathWithoutJava());
+    environment.put("SUDO_USER", "admin");
+    String sudo = "sudo --preserve-env=JAVA_HOME ";
+
+    String output = run("ha", "demo").output();
+
+    assertTrue(output.contains(sudo), output);
+    assertTrue(
+        Files.readString(Path.of("README.md")).contains(sudo + "target/heartbeat/bin/ha demo"));
+  }
+
   /** Returns a PATH that has sh and readlink, but no java. */
   private String pathWithoutJava() throws IOException {
     Path bin = Files.createDirectories(directory.resolve("path"));
