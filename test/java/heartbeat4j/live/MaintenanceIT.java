@@ -162,6 +162,11 @@ class MaintenanceIT {
     ha(primary, "enable", "Svc::s", "--wait");
     assertTrue(secondary.serves("s"));
     cluster.awaitOwner("p", primary);
+
+    ha(primary, "disable", "--all", "--wait");
+    assertFalse(primary.serves("p") || secondary.serves("s"));
+    ha(secondary, "enable", "--all", "--wait");
+    assertTrue(primary.serves("p") && secondary.serves("s"));
   }
 
   private static void waitExitsWithTheResultOfAMove(Cluster cluster) {

@@ -29,6 +29,7 @@ public final class CommandExamples {
       ha status nginx | Show the group of nginx in detail.
       ha explain nginx | Show where nginx runs, and why.
       ha history --since 2h nginx | Show what has happened to nginx in the last two hours.
+      ha history --since 10:30 | Show all events since half past ten.
       ha plan --kill alice | Show what would happen if alice lost power.
       ha report --since 2h | Write an archive with the logs of the last two hours.
       ha decode < packets.hex | Print captured packets without verifying their signatures.
@@ -39,7 +40,9 @@ public final class CommandExamples {
       ha maintenance nginx --for 1h | Make the cluster leave the group of nginx alone for an hour.
       ha maintenance --off nginx | Return the group to the cluster.
       ha disable --wait nginx | Stop the group of nginx, and wait until it has stopped.
+      ha disable --all --wait | Stop all groups before a planned power-down.
       ha enable --wait nginx | Start the group of nginx again, and wait until it runs.
+      ha enable --all | Let all disabled groups start again.
       ha director | Show which real servers get connections.
       ha director drain 192.0.2.7 --for 1h | Send no new connections to this server for an hour.
       ha director weight 192.0.2.7 5 | Give this server the weight 5.

@@ -50,6 +50,11 @@ public record AdminSetting(
    */
   public static final int RESOURCES_MAX = 4096;
 
+  /**
+   * The limit of active settings; further commands are refused. Merged partitions may hold more.
+   */
+  public static final int ON_MAX = 32;
+
   private static final Pattern CHECKSUM = Pattern.compile("[A-Za-z0-9_-]{6}");
   private static final Pattern TOKEN = Pattern.compile("[^\\x00-\\x20\\x7f]+");
 

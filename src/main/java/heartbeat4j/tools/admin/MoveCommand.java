@@ -3,6 +3,7 @@ package heartbeat4j.tools.admin;
 import heartbeat4j.tools.common.CompletionPlaceholders;
 import heartbeat4j.tools.common.ExitCode;
 import heartbeat4j.tools.common.OperatorRequest;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -60,16 +61,19 @@ public final class MoveCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    return waiting.sendAndWaitIfRequested(
-        spec,
-        OperatorRequest.move(group, node, until, reason),
-        status ->
-            WaitGoals.allRunningOn(WaitGoals.groupsNamed(status, group), node::equalsIgnoreCase),
-        (progress, err) -> {
-          progress
-              .moveDelayReason(group, node)
-              .ifPresent(reason -> err.println("ha: the move has to wait: " + reason));
-          return ExitCode.OK;
-        });
+    return waiting
+        .sendAndWaitIfRequested(
+            spec,
+            List.of(OperatorRequest.move(group, node, until, reason)),
+            status ->
+                WaitGoals.allRunningOn(
+                    WaitGoals.groupsNamed(status, group), node::equalsIgnoreCase),
+            (progress, err) -> {
+              progress
+                  .moveDelayReason(group, node)
+                  .ifPresent(reason -> err.println("ha: the move has to wait: " + reason));
+              return ExitCode.OK;
+            })
+        .number();
   }
 }

@@ -226,6 +226,11 @@ public final class ProgressReporter {
   }
 
   /** Queries the status; reports the error and returns empty on failure. */
+  /** Runs an action that needs the present status, or reports why there is none. */
+  ExitCode withStatus(Function<StatusDocument, ExitCode> action) {
+    return queryStatus().map(action).orElseGet(() -> failureCode);
+  }
+
   private Optional<StatusDocument> queryStatus() {
     AtomicReference<StatusDocument> document = new AtomicReference<>();
     failureCode =

@@ -1,5 +1,8 @@
 package heartbeat4j.tools.admin;
 
+import heartbeat4j.daemon.control.ControlClient;
+import heartbeat4j.daemon.control.DaemonEndpoint;
+import heartbeat4j.daemon.control.RuntimePaths;
 import heartbeat4j.protocol.model.status.NodeStatus;
 import heartbeat4j.protocol.model.status.SettingKind;
 import heartbeat4j.protocol.model.status.StatusDocument;
@@ -24,7 +27,7 @@ import picocli.CommandLine.Spec;
 
 /** The {@code ha} commands that switch maintenance, standby and disabled groups on and off. */
 public final class SettingCommands {
-  private static final String GROUP = "Group name, or a resource unique to the group.";
+  static final String GROUP = "Group name, or a resource unique to the group.";
   private static final String NODE = "Node name (default: this node).";
 
   /** A peer confirms with its next heartbeat, which it sends at once. */
@@ -49,15 +52,38 @@ public final class SettingCommands {
 
     int applySetting(
         String kind, String target, boolean on, String time, Function<StatusDocument, Goal> goal) {
+      return applySettings(kind, List.of(target), on, time, goal).number();
+    }
+
+    ExitCode applySettings(
+        String kind,
+        List<String> targets,
+        boolean on,
+        String time,
+        Function<StatusDocument, Goal> goal) {
       String user =
           Optional.ofNullable(System.getenv("SUDO_USER"))
               .filter(it -> !it.isEmpty())
               .orElseGet(() -> System.getProperty("user.name"));
       return waiting.sendAndWaitIfRequested(
           spec,
-          OperatorRequest.changeSetting(kind, target, on, time, user),
+          targets.stream()
+              .map(it -> OperatorRequest.changeSetting(kind, it, on, time, user))
+              .toList(),
           goal,
           this::awaitConfirmation);
+    }
+
+    int withStatus(Function<StatusDocument, ExitCode> action) {
+      DaemonEndpoint daemon =
+          ControlClient.endpointAt(RuntimePaths.of(System.getenv()).controlSocket());
+      return new ProgressReporter(daemon, spec.commandLine().getOut()::println, this::printError)
+          .withStatus(action)
+          .number();
+    }
+
+    void printError(String text) {
+      spec.commandLine().getErr().println("ha: " + text);
     }
 
     private ExitCode awaitConfirmation(ProgressReporter progress, PrintWriter err) {
@@ -230,41 +256,63 @@ public final class SettingCommands {
 
   @Command(name = "disable", description = "Stop a group and keep it stopped on all nodes.")
   public static final class Disable extends Base {
-    @Parameters(
-        paramLabel = "GROUP",
-        completionCandidates = CompletionPlaceholders.Groups.class,
-        description = GROUP)
-    private String group;
-
+    @Mixin private GroupSelection selection;
     @Mixin private ExpiryOption expiry;
 
     @Override
     public Integer call() {
-      return applySetting(
+      return selection
+          .singleGroup(spec)
+          .map(it -> disable(List.of(it)).number())
+          .orElseGet(() -> withStatus(this::disableAll));
+    }
+
+    private ExitCode disableAll(StatusDocument status) {
+      Optional<String> obstacle = GroupSelection.findObstacleToDisablingAll(status);
+      obstacle.ifPresent(this::printError);
+      return obstacle.isPresent()
+          ? ExitCode.FAILURE
+          : disable(selection.groupsIn(status).reversed());
+    }
+
+    private ExitCode disable(List<String> groups) {
+      return applySettings(
           "disabled",
-          group,
+          groups,
           true,
           expiry.time(),
-          it -> WaitGoals.allStopped(WaitGoals.groupsNamed(it, group)));
+          it -> WaitGoals.allStopped(selection.groupsIn(it)));
     }
   }
 
   @Command(name = "enable", description = "Allow a disabled group to run again.")
   public static final class Enable extends Base {
-    @Parameters(
-        paramLabel = "GROUP",
-        completionCandidates = CompletionPlaceholders.Groups.class,
-        description = GROUP)
-    private String group;
+    @Mixin private GroupSelection selection;
 
     @Override
     public Integer call() {
-      return applySetting(
+      return selection
+          .singleGroup(spec)
+          .map(it -> enable(List.of(it)).number())
+          .orElseGet(() -> withStatus(this::enableAll));
+    }
+
+    private ExitCode enableAll(StatusDocument status) {
+      List<String> disabled =
+          WaitGoals.groupsMatching(status, it -> status.admin().disabled().contains(it.name()));
+      if (disabled.isEmpty()) {
+        spec.commandLine().getOut().println("no group is disabled");
+      }
+      return enable(disabled);
+    }
+
+    private ExitCode enable(List<String> groups) {
+      return applySettings(
           "disabled",
-          group,
+          groups,
           false,
           "",
-          it -> WaitGoals.allRunningOn(WaitGoals.groupsNamed(it, group), _ -> true));
+          it -> WaitGoals.allRunningOn(selection.groupsIn(it), _ -> true));
     }
   }
 }

@@ -10,6 +10,7 @@ import heartbeat4j.tools.common.OperatorRequest;
 import heartbeat4j.tools.common.RequestSender;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -29,13 +30,13 @@ final class WaitOptions {
   private String timeout = "";
 
   /**
-   * Sends the request to the local daemon, and waits if the options require it.
+   * Sends the requests to the local daemon until one fails, and waits if the options require it.
    *
-   * @param onAccepted runs after the request is accepted and before the wait; returns an exit code
+   * @param onAccepted runs after all are accepted and before the wait; returns an exit code
    */
-  int sendAndWaitIfRequested(
+  ExitCode sendAndWaitIfRequested(
       CommandSpec spec,
-      OperatorRequest request,
+      List<OperatorRequest> requests,
       Function<StatusDocument, Goal> goal,
       BiFunction<ProgressReporter, PrintWriter, ExitCode> onAccepted) {
     PrintWriter out = spec.commandLine().getOut();
@@ -46,19 +47,25 @@ final class WaitOptions {
         timeout.isEmpty()
             ? OptionalLong.of(ProgressReporter.TIMEOUT.toSeconds())
             : OperatorRequest.parseSeconds(timeout);
-    OperatorRequest checked =
-        seconds.isEmpty() ? OperatorRequest.invalidDuration(timeout) : request;
+    List<OperatorRequest> checked =
+        seconds.isEmpty() ? List.of(OperatorRequest.invalidDuration(timeout)) : requests;
     ProgressReporter progress =
         new ProgressReporter(daemon, out::println, reason -> err.println("ha: " + reason));
     Supplier<ExitCode> command =
         () -> {
-          ExitCode code = RequestSender.send(checked, daemon, out, err);
-          return code == ExitCode.OK ? onAccepted.apply(progress, err) : code;
+          for (OperatorRequest request : checked) {
+            ExitCode code = RequestSender.send(request, daemon, out, err);
+            if (code != ExitCode.OK) {
+              return code;
+            }
+          }
+          return onAccepted.apply(progress, err);
         };
-    boolean shouldWait = (wait || !timeout.isEmpty()) && checked instanceof OperatorRequest.Valid;
-    return (shouldWait
-            ? progress.runAndAwaitGoal(command, goal, Duration.ofSeconds(seconds.getAsLong()))
-            : command.get())
-        .number();
+    boolean shouldWait =
+        (wait || !timeout.isEmpty())
+            && checked.stream().allMatch(OperatorRequest.Valid.class::isInstance);
+    return shouldWait
+        ? progress.runAndAwaitGoal(command, goal, Duration.ofSeconds(seconds.getAsLong()))
+        : command.get();
   }
 }

@@ -8,10 +8,11 @@ import heartbeat4j.daemon.history.HistoryReport;
 import heartbeat4j.protocol.model.resource.GroupLabels;
 import heartbeat4j.tools.common.CompletionPlaceholders;
 import heartbeat4j.tools.common.ExitCode;
-import heartbeat4j.tools.common.OperatorRequest;
+import heartbeat4j.tools.common.SinceOption;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.ZoneId;
+import java.time.ZonedDateTime;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -53,7 +54,7 @@ public final class HistoryCommand implements Callable<Integer> {
   @Option(
       names = "--since",
       paramLabel = "TIME",
-      description = "Show only this recent period, such as 90s, 30m, 2h or 1d.")
+      description = "Show only a recent period, given as in " + SinceOption.FORMS + ".")
   private String since;
 
   @Option(names = "--json", description = "Print the history as JSON.")
@@ -66,9 +67,9 @@ public final class HistoryCommand implements Callable<Integer> {
     OptionalLong seconds =
         since == null
             ? OptionalLong.of(HistoryQuery.ALL_SECONDS)
-            : OperatorRequest.parseSeconds(since);
+            : SinceOption.parseSeconds(since, ZonedDateTime.now(ZoneId.systemDefault()));
     if (seconds.isEmpty()) {
-      err.println("ha: " + OperatorRequest.invalidDuration(since).reason());
+      err.println("ha: " + SinceOption.describeInvalid(since));
       return ExitCode.USAGE.number();
     }
     try {

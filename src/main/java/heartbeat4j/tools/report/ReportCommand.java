@@ -3,6 +3,7 @@ package heartbeat4j.tools.report;
 import heartbeat4j.linux.DurableFile;
 import heartbeat4j.tools.common.ExitCode;
 import heartbeat4j.tools.common.OperatorRequest;
+import heartbeat4j.tools.common.SinceOption;
 import heartbeat4j.tools.remote.Connector;
 import heartbeat4j.tools.remote.SshConnector;
 import java.io.IOException;
@@ -14,6 +15,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
+import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 import java.util.OptionalLong;
@@ -50,7 +52,8 @@ public final class ReportCommand implements Callable<Integer> {
   @Option(
       names = "--since",
       paramLabel = "TIME",
-      description = "The period of history and logs, such as 30m or 3d (default: 2h).")
+      description =
+          "The period of history and logs, given as in " + SinceOption.FORMS + " (default: 2h).")
   private String since = "2h";
 
   @Option(
@@ -69,9 +72,10 @@ public final class ReportCommand implements Callable<Integer> {
   ExitCode run(Connector connector) {
     PrintWriter out = spec.commandLine().getOut();
     PrintWriter err = spec.commandLine().getErr();
-    OptionalLong seconds = OperatorRequest.parseSeconds(since);
+    OptionalLong seconds =
+        SinceOption.parseSeconds(since, ZonedDateTime.now(ZoneId.systemDefault()));
     if (seconds.isEmpty()) {
-      err.println("ha: " + OperatorRequest.invalidDuration(since).reason());
+      err.println("ha: " + SinceOption.describeInvalid(since));
       return ExitCode.USAGE;
     }
     String name = "ha-report-" + STAMP.format(LocalDateTime.now(ZoneId.systemDefault()));
@@ -84,7 +88,8 @@ public final class ReportCommand implements Callable<Integer> {
         return ExitCode.FAILURE;
       }
       archive.commit();
-      out.printf("Wrote %s with the history and logs of the last %s.%n", target, since);
+      String period = OperatorRequest.parseSeconds(since).isPresent() ? "of the last" : "since";
+      out.printf("Wrote %s with the history and logs %s %s.%n", target, period, since);
       out.println("Secrets are masked, but read the files before you share them.");
       if (report.incompleteNodes().isEmpty()) {
         return ExitCode.OK;

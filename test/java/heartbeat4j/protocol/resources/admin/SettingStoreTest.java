@@ -129,7 +129,7 @@ class SettingStoreTest {
   @Test
   void aHeartbeatHasABoundedNumberOfResourcesAndTheDigestsStillConverge() {
     List<String> sums = IntStream.range(100_000, 101_000).mapToObj(Integer::toString).toList();
-    for (int i = 0; i < SettingStore.ON_MAX; i++) {
+    for (int i = 0; i < AdminSetting.ON_MAX; i++) {
       SettingKey key = new SettingKey(Kind.MAINTENANCE, "group" + i);
       store.merge(START, setting(key, true, i, "alice").withResources(sums));
     }
@@ -164,7 +164,7 @@ class SettingStoreTest {
       assertEquals(
           stores.get(0).allSettings(START), stores.get(1).allSettings(START), "seed " + seed);
       assertEquals(stores.get(0).digest(), stores.get(1).digest());
-      assertTrue(stores.get(0).allSettings(START).size() > SettingStore.ON_MAX);
+      assertTrue(stores.get(0).allSettings(START).size() > AdminSetting.ON_MAX);
     }
   }
 }

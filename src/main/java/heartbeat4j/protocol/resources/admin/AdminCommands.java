@@ -214,11 +214,11 @@ public record AdminCommands(Policy policy, boolean sameFiles, Administration adm
                   .formatted(unsupportedPeers.getFirst())
               + " command; upgrade that node first");
     }
-    boolean full = admin.settingStore().activeSettings(now).size() >= SettingStore.ON_MAX;
+    boolean full = admin.settingStore().activeSettings(now).size() >= AdminSetting.ON_MAX;
     return full && !admin.settingStore().isOn(key)
         ? Optional.of(
             "the limit of %d active settings is reached; end one first"
-                .formatted(SettingStore.ON_MAX))
+                .formatted(AdminSetting.ON_MAX))
         : Optional.empty();
   }
 }

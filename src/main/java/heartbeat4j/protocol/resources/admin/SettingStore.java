@@ -24,11 +24,6 @@ import java.util.stream.Stream;
  */
 final class SettingStore {
   /**
-   * The limit of active settings; further commands are refused. Merged partitions may hold more.
-   */
-  static final int ON_MAX = 32;
-
-  /**
    * Beyond this, only the {@link SettingHistory} remembers the oldest settings that are off. Peers
    * of release 4.1.0 must drop the same ones, or the digests would never match.
    */
