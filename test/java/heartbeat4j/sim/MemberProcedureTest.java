@@ -208,6 +208,9 @@ class MemberProcedureTest extends AbstractEditedClusterTest {
     cluster.renameOwner(name("bob"), name("dave"));
     load(after, "dave", "carol", "frank", "alice");
     assertEquals(List.of(), obstacles("alice"));
+    // The reloads begin new generations, which fence a silent member once more.
+    operations.removeIf(
+        it -> it instanceof Operation.Fencing fencing && fencing.victim().equals(name("erin")));
     cluster.machine("erin").start();
     cluster.run(30);
     assertTrue(obstacles("alice").contains(Kind.MEMBERS_DIFFER));
