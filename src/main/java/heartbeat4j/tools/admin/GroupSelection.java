@@ -44,7 +44,8 @@ final class GroupSelection {
             .filter(it -> !it.kind().is(SettingKind.DISABLED))
             .count();
     return Optional.of(
-            "nothing was changed, because %d disabled groups would exceed the limit of %d settings; to stop all groups, run ha standby for each node"
+            ("nothing was changed, because %d disabled groups would exceed the limit of"
+                    + " %d settings; to stop all groups, run ha standby for each node")
                 .formatted(status.groups().size(), AdminSetting.ON_MAX))
         .filter(_ -> others + status.groups().size() > AdminSetting.ON_MAX);
   }

@@ -41,7 +41,8 @@ record AbsentMembers(Coordinator coordinator, Map<String, NodeException> failure
     int down = active.map(it -> members.size() - 1 - it.size()).orElse(silent.size());
     if (!silent.isEmpty() && members.size() > 2 && 2 * down >= members.size()) {
       advice.add(
-          "no majority of the members is up; start %s, or see \"Run without a majority\" in the manual"
+          ("no majority of the members is up; start %s, or see \"Run without a"
+                  + " majority\" in the manual")
               .formatted(String.join(", ", silent)));
     } else {
       silent.forEach(it -> advice.add(describeSilentMember(it, down == 1)));
@@ -58,7 +59,8 @@ record AbsentMembers(Coordinator coordinator, Map<String, NodeException> failure
   private String describeSilentMember(String name, boolean isOnlyOne) {
     boolean removable = isOnlyOne && NodeRemoval.leavesEnoughMembers(coordinator.local(), name);
     return ("if %1$s will return, run the command again when it is up\n"
-            + "if %1$s is gone for good, run ha node replace %1$s NEW; the new host may have the same name%2$s")
+            + "if %1$s is gone for good, run ha node replace %1$s NEW;"
+            + " the new host may have the same name%2$s")
         .formatted(
             name, removable ? "\nto continue without a successor, run ha node remove " + name : "");
   }

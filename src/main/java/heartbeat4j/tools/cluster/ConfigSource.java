@@ -151,7 +151,8 @@ final class ConfigSource {
     Optional<String> replacement = replacementCommand(loaded, members);
     if (replacement.isPresent()) {
       return node.failure(
-          "its daemon has the members %s, but this ha.cf has %s; take back the edit of the members, or run %s"
+          ("its daemon has the members %s, but this ha.cf has %s; take back the edit of"
+                  + " the members, or run %s")
               .formatted(String.join(" ", loaded), String.join(" ", members), replacement.get()));
     }
     return node.failure(

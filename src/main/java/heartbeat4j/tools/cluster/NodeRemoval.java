@@ -190,7 +190,9 @@ record NodeRemoval(Coordinator coordinator, String name, boolean force) {
       }
       throw new NodeException(
           e.kind(),
-          "%s\ntoo few members would remain; run ha node replace %s NEW; the new host may have the same name"
+          ("%s\n"
+                  + "too few members would remain; run ha node replace %s NEW; the new host may"
+                  + " have the same name")
               .formatted(e.getMessage(), name));
     }
   }
@@ -244,7 +246,8 @@ record NodeRemoval(Coordinator coordinator, String name, boolean force) {
       for (ClusterNode node : nodes) {
         if (node.daemon.isEmpty()) {
           throw node.failure(
-              "heartbeat is not running; start it before you change the members\nnothing was changed");
+              "heartbeat is not running; start it before you change the members\n"
+                  + "nothing was changed");
         }
       }
     }

@@ -80,14 +80,16 @@ final class NodeReplacement {
     List<String> members = coordinator.members();
     if (!members.contains(oldName) && !members.contains(newName)) {
       throw new NodeException(
-          "%s is not a member; the members are %s\nnothing was changed; to add a host, run ha node add %s"
+          ("%s is not a member; the members are %s\n"
+                  + "nothing was changed; to add a host, run ha node add %s")
               .formatted(oldName, String.join(", ", members), newName));
     }
     List<String> names =
         members.stream().map(it -> it.equals(oldName) ? newName : it).distinct().toList();
     if (names.size() == 1) {
       throw new NodeException(
-          "no other member would stay to run the groups\nnothing was changed; use ha node add and ha node remove");
+          "no other member would stay to run the groups\n"
+              + "nothing was changed; use ha node add and ha node remove");
     }
     return names;
   }
@@ -209,11 +211,14 @@ final class NodeReplacement {
     String names = String.join(", ", hosts.offline);
     if (!verdict.needsMajority()) {
       throw new NodeException(
-          "with quorum off, all members that stay must agree\nnothing was changed; start %s, or see \"Change the members by hand\" in the manual"
+          ("with quorum off, all members that stay must agree\n"
+                  + "nothing was changed; start %s, or see \"Change the members by hand\" in the"
+                  + " manual")
               .formatted(names));
     }
     coordinator.print(
-        "warning: the old member list stays on the offline %s; once heartbeat starts there, no group starts or fails over until you run ha apply"
+        ("warning: the old member list stays on the offline %s; once heartbeat starts"
+                + " there, no group starts or fails over until you run ha apply")
             .formatted(names));
   }
 

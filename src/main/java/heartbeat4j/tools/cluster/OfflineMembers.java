@@ -181,7 +181,8 @@ record OfflineMembers(
             : new DeathCheck(coordinator, nodes, name).findDoubt(failures.get(name));
     if (doubt.isPresent()) {
       return Stream.of(
-          "no heartbeats arrive from %s, but its host may be up: %s; repair the login, or power the host off; --force treats it as off"
+          ("no heartbeats arrive from %s, but its host may be up: %s; repair the login,"
+                  + " or power the host off; --force treats it as off")
               .formatted(name, doubt.get()));
     }
     if (nodes.stream().allMatch(it -> it.daemon.isEmpty())) {
