@@ -61,11 +61,15 @@ final class DemoClient {
   }
 
   private synchronized void recordReply(long micros, String host) {
-    if (lastMicros != 0 && micros - lastMicros > GAP_MICROS_MIN) {
+    boolean afterGap = lastMicros != 0 && micros - lastMicros > GAP_MICROS_MIN;
+    if (afterGap) {
       longestGapMicros = Math.max(longestGapMicros, micros - lastMicros);
-      timeline.add(lastMicros, "client: last answer, from " + lastHost);
     }
-    if (!host.equals(lastHost) || micros - lastMicros > GAP_MICROS_MIN) {
+    // On a busy machine, the gaps between the replies of one host would fill the timeline.
+    if (!host.equals(lastHost)) {
+      if (afterGap) {
+        timeline.add(lastMicros, "client: last answer, from " + lastHost);
+      }
       timeline.add(micros, "client: answered by " + host);
     }
     lastMicros = micros;
