@@ -126,8 +126,8 @@ class ArchitectureTest {
       tools.migrate                   protocol.* config.diagnostics config.* balancer.model \
                                       balancer.config tools.migrate.*
       tools.common                    config.* daemon.control.* daemon.config
-      tools.admin                     protocol.model.resource protocol.model.status \
-                                      daemon.control.* tools.common
+      tools.admin                     protocol.model protocol.model.resource \
+                                      protocol.model.status daemon.control.* tools.common
       tools.history                   protocol.* config.* daemon.control.* daemon.config \
                                       daemon.history tools.common
       tools.status                    protocol.model protocol.model.resource protocol.model.status \

@@ -225,12 +225,12 @@ public final class ProgressReporter {
         && status.admin().transitions().stream().noneMatch(it -> it.group().equals(group.name()));
   }
 
-  /** Queries the status; reports the error and returns empty on failure. */
   /** Runs an action that needs the present status, or reports why there is none. */
   ExitCode withStatus(Function<StatusDocument, ExitCode> action) {
     return queryStatus().map(action).orElseGet(() -> failureCode);
   }
 
+  /** Queries the status; reports the error and returns empty on failure. */
   private Optional<StatusDocument> queryStatus() {
     AtomicReference<StatusDocument> document = new AtomicReference<>();
     failureCode =
