@@ -60,7 +60,7 @@ class PagesTest {
   private static final Pattern VALIDATED_BLOCK =
       Pattern.compile("text (ha\\.cf|haresources|authkeys)");
 
-  private static final Pattern BUILD = Pattern.compile("(mvn|sudo test/).*");
+  private static final Pattern BUILD = Pattern.compile("(mvn|sudo (\\S+ )?test/).*");
 
   private static List<Path> pages() throws IOException {
     try (Stream<Path> files = Files.walk(DIRECTORY)) {
