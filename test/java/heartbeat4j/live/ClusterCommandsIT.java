@@ -219,7 +219,7 @@ class ClusterCommandsIT {
 
   /** On a busy machine, the status that a command has printed may show a passing warning. */
   private String withCurrentStatus(String output) {
-    return Pattern.compile("(?s)(?<=the groups run\n\n).+?(?=\nWithout fencing|\\z)")
+    return Pattern.compile("(?s)(?<=the groups run\n\n).+?(?=\nWithout fencing|\nWith quorum|\\z)")
         .matcher(output)
         .replaceFirst(_ -> Matcher.quoteReplacement(alice.command("ha", "status").text()));
   }

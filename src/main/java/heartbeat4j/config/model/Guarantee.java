@@ -22,8 +22,8 @@ public enum Guarantee {
               "With a working watchdog, a resource never runs on two nodes at once.";
           case QUORUM ->
               members > 2
-                  ? "Without fencing, a resource can run twice if its node loses"
-                      + " contact and fails to stop it in time."
+                  ? "With quorum, a node that is cut off stops its groups. A resource runs twice"
++ " only if that node hangs or fails to stop it in time."
                   : "Without fencing, a resource can run on both nodes if they"
                       + " lose contact, despite the tie-breaker.";
           case PLAIN_PAIR ->
