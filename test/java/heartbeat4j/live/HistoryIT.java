@@ -86,7 +86,8 @@ class HistoryIT {
           "primary .* ms  stopped " + GROUP,
           "secondary .* ms  acquiring group " + GROUP,
           "secondary .* ms  started Svc::p",
-          "=> takeover of .* from primary to secondary took \\d+ ms \\(stop \\d+(, wait \\d+)?, start");
+          "=> takeover of .* from primary to secondary took \\d+ ms"
+              + " \\(stop \\d+(, wait \\d+)?, start");
     }
     awaitOutput(primary, List.of("history", "--json"), "group_released[^}]*duration_ms\":0");
     awaitGroupsRunning(primary);

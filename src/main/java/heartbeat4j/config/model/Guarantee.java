@@ -23,7 +23,7 @@ public enum Guarantee {
           case QUORUM ->
               members > 2
                   ? "With quorum, a node that is cut off stops its groups. A resource runs twice"
-+ " only if that node hangs or fails to stop it in time."
+                      + " only if that node hangs or fails to stop it in time."
                   : "Without fencing, a resource can run on both nodes if they"
                       + " lose contact, despite the tie-breaker.";
           case PLAIN_PAIR ->

@@ -186,13 +186,7 @@ public final class LegacyPeerAdapter extends ForwardingOwnership {
   public void onMessage(Message message, Acknowledgement acknowledgement) {
     long sequence = message.header().sequence();
     switch (message.body()) {
-      case Body.Status status -> {
-        if (status.claim().isPresent()) {
-          onClaim(sequence, status.claim().get(), acknowledgement);
-        } else if (status.state().equals(Peer.ACTIVE)) {
-          peerState.markHeartbeat3();
-        }
-      }
+      case Body.Status status -> onStatus(sequence, status, acknowledgement);
       case Body.Starting _ -> {
         peerState.onStarting(sequence);
         quirks.onPeerStarting(phase());
@@ -241,6 +235,14 @@ public final class LegacyPeerAdapter extends ForwardingOwnership {
           Body.MoveRequest _,
           Body.Custom _,
           Body.Unreadable _ -> {}
+    }
+  }
+
+  private void onStatus(long sequence, Body.Status status, Acknowledgement acknowledgement) {
+    if (status.claim().isPresent()) {
+      onClaim(sequence, status.claim().get(), acknowledgement);
+    } else if (status.state().equals(Peer.ACTIVE)) {
+      peerState.markHeartbeat3();
     }
   }
 

@@ -170,7 +170,6 @@ public final class Node implements ClusterView {
     this.condition = newLocalCondition(now);
     condition.selfFence().restorePreviousState(leftRunning, former.takeoverWait());
     this.isolation = new Isolation(membership.peers(), condition.checks());
-    PhaseTracker phaseTracker = new PhaseTracker(transmitter, resources, outbox);
     this.context =
         new RuleContext(
             transmitter,
@@ -179,7 +178,7 @@ public final class Node implements ClusterView {
             consistency,
             new ConfigMismatches(consistency),
             condition,
-            phaseTracker,
+            new PhaseTracker(transmitter, resources, outbox),
             placement);
     this.ownership = newOwnership(now);
     this.stallResponse = new StallResponse(stallDetector, ownership, outbox);
