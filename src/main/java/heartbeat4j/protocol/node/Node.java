@@ -547,7 +547,10 @@ public final class Node implements ClusterView {
         forwardToOwnership(peer, message, Acknowledgement.NONE);
       }
       case Body.CannotRetransmit(long sequence, _) -> peer.receiveWindow().stopRequesting(sequence);
-      case Body.ClearRequest request -> clusterClear.onRequest(policy, peer, request);
+      case Body.ClearRequest request -> {
+        clusterClear.onRequest(policy, peer, request);
+        forwardToOwnership(peer, message, Acknowledgement.NONE);
+      }
       case Body.ClearAnswer answer -> clusterClear.onAnswer(peer, answer);
       case Body.RequestNodes _ -> transmitter.sendTo(peer, roster.nodeListReply());
       case Body.ClientQuery query ->

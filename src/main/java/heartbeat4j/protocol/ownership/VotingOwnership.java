@@ -261,6 +261,7 @@ public final class VotingOwnership implements OwnershipProtocol {
         moves.onMoveRequested(now, phase(), member.name(), request);
         dirtyGroups.markAll();
       }
+      case Body.ClearRequest _ -> dirtyGroups.markAll();
       case Body.TakeoverRequest(String scope) -> onTakeoverRequested(scope);
       case Body.ShutdownDone _ -> onShutdownNotice(member);
       case Body.Ack _,
@@ -277,7 +278,6 @@ public final class VotingOwnership implements OwnershipProtocol {
           Body.GroupRequestAnswer _,
           Body.ClientQuery _,
           Body.ClientAnswer _,
-          Body.ClearRequest _,
           Body.ClearAnswer _,
           Body.Custom _,
           Body.Unreadable _ -> {}
