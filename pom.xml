@@ -447,6 +447,7 @@
                 <classpath />
                 <argument>${project.basedir}/src/build/Format.java</argument>
                 <argument>${format.mode}</argument>
+                <argument>src/build</argument>
                 <argument>src/main/java</argument>
                 <argument>src/main/entry-points</argument>
                 <argument>test/java</argument>

@@ -32,9 +32,9 @@ import java.util.stream.Stream;
  * Replaces the invokedynamic instructions of pattern switches, and of the equals and hashCode
  * methods of records, with calls of ordinary methods that have the same results.
  *
- * <p>The JVM generates classes when it first executes such an instruction, and an AOT cache does not
- * keep them. That delays the daemon's start and its first takeover. The generated code is also slow
- * under C1, the daemon's JIT compiler. The tests run against the changed classes.
+ * <p>The JVM generates classes when it first executes such an instruction, and an AOT cache does
+ * not keep them. That delays the daemon's start and its first takeover. The generated code is also
+ * slow under C1, the daemon's JIT compiler. The tests run against the changed classes.
  */
 public final class StaticLinking {
   private static final ClassFile CLASS_FILE =
@@ -90,10 +90,12 @@ public final class StaticLinking {
     ClassTransform methods =
         ClassTransform.endHandler(
             builder ->
-                added.forEach(it -> builder.withMethodBody(it.name(), it.type(), FLAGS, it.body())));
+                added.forEach(
+                    it -> builder.withMethodBody(it.name(), it.type(), FLAGS, it.body())));
     return Optional.of(
         CLASS_FILE.transformClass(
-            model, ClassTransform.transformingMethodBodies(this::needsChange, calls).andThen(methods)));
+            model,
+            ClassTransform.transformingMethodBodies(this::needsChange, calls).andThen(methods)));
   }
 
   private boolean needsChange(MethodModel method) {
@@ -122,7 +124,8 @@ public final class StaticLinking {
           Optional.of(code -> writeHashCode(code, components(arguments)));
       case "SwitchBootstraps.typeSwitch" ->
           call.typeSymbol().parameterType(0).isPrimitive()
-                  || !arguments.stream().allMatch(it -> it instanceof ClassDesc type && !type.isPrimitive())
+                  || !arguments.stream()
+                      .allMatch(it -> it instanceof ClassDesc type && !type.isPrimitive())
               ? Optional.empty()
               : Optional.of(code -> writeTypeSwitch(code, arguments));
       default -> Optional.empty();
