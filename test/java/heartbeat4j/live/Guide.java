@@ -36,7 +36,11 @@ final class Guide {
   }
 
   static Guide of(Path page, Lab lab) throws IOException {
-    return new Guide(lab, ManualPage.read(page).steps());
+    return of(ManualPage.read(page), lab);
+  }
+
+  static Guide of(ManualPage page, Lab lab) {
+    return new Guide(lab, page.steps());
   }
 
   void follow() {

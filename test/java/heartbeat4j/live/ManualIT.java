@@ -11,8 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /**
- * Follows the README's numbered steps, and then the manual's procedures, on three hosts that are
- * new to heartbeat.
+ * Follows the tutorial, and then the manual's procedures, on three hosts that are new to heartbeat.
  */
 @LabTest
 @Tag("smoke")
@@ -21,6 +20,7 @@ class ManualIT {
   private static final Path PAGES = Path.of("src/site/markdown");
   private static final String UNITS = "/usr/lib/systemd/system/";
   private static final String WITNESS = "carol";
+  private static final String POWER_CUT = "7. Cut the power";
 
   /** As on a host that never had the package heartbeat, and with a mail program that only notes. */
   private static final String NEW_HOST =
@@ -59,7 +59,7 @@ class ManualIT {
       }
 
       LabSsh.installForPackage(lab);
-      Guide.of(Path.of("README.md"), lab).follow();
+      followTutorial(lab);
       // The last one removes the package from alice.
       for (String page :
           List.of(
@@ -83,6 +83,24 @@ class ManualIT {
         assertTrue(lab.host(name).log("mails").contains("Subject: "), "mail from " + name);
       }
     }
+  }
+
+  /**
+   * A lab host loses its installed packages with its power. For the power cut, bob therefore falls
+   * silent at once, and its daemon stops where no other host can notice that.
+   */
+  private static void followTutorial(Lab lab) throws IOException {
+    ManualPage tutorial = ManualPage.read(PAGES.resolve("tutorial.md"));
+    LabHost bob = lab.host("bob");
+    Guide.of(tutorial.before(POWER_CUT), lab).follow();
+
+    bob.silence("eth0");
+    bob.run("systemctl", "stop", "heartbeat").mustSucceed();
+    Guide.of(tutorial.section(POWER_CUT), lab).follow();
+
+    bob.heal("eth0");
+    bob.run("systemctl", "start", "heartbeat").mustSucceed();
+    Guide.of(tutorial.after(POWER_CUT), lab).follow();
   }
 
   private static void prepare(Lab lab, LabHost host, Path built) throws IOException {

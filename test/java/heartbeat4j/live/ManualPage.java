@@ -87,6 +87,19 @@ public record ManualPage(String name, List<String> lines) {
     return new ManualPage(name + ", section " + heading, section);
   }
 
+  /** The lines above this second-level heading. */
+  public ManualPage before(String heading) {
+    return new ManualPage(
+        name + ", before section " + heading,
+        lines.stream().takeWhile(line -> !line.equals("## " + heading)).toList());
+  }
+
+  /** The lines that follow the section with this second-level heading. */
+  public ManualPage after(String heading) {
+    int read = before(heading).lines().size() + 1 + section(heading).lines().size();
+    return new ManualPage(name + ", after section " + heading, lines.stream().skip(read).toList());
+  }
+
   /** The lines of all code blocks with this info string. */
   public String blocks(String kind) {
     List<String> found = new ArrayList<>();

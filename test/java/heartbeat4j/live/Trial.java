@@ -32,7 +32,7 @@ record Trial(Course what, Duration beat, int addresses, boolean idled) {
   /** The event whose outage is measured. */
   enum Course {
     POWER_CUT("power cut of the owner"),
-    /** The README's timing, links and witness against keepalived's defaults. */
+    /** The tutorial's timing, links and witness against keepalived's defaults. */
     USUAL_POWER_CUT("power cut of the owner with each program's usual setup"),
     SWITCH("planned switch"),
     CABLE("service cable of the owner pulled"),
@@ -64,7 +64,7 @@ record Trial(Course what, Duration beat, int addresses, boolean idled) {
 
   Product.Settings settings() {
     if (what == Course.USUAL_POWER_CUT) {
-      return new Product.Settings(readmeTiming(), "", virtualIps(), /* witness= */ true);
+      return new Product.Settings(tutorialTiming(), "", virtualIps(), /* witness= */ true);
     }
     long death = deadtimeMillis();
     String heartbeat =
@@ -77,9 +77,9 @@ record Trial(Course what, Duration beat, int addresses, boolean idled) {
     return new Product.Settings(heartbeat, keepalived, virtualIps());
   }
 
-  private static String readmeTiming() {
+  private static String tutorialTiming() {
     try {
-      return Files.readAllLines(Path.of("README.md")).stream()
+      return Files.readAllLines(Path.of("src/site/markdown/tutorial.md")).stream()
           .filter(it -> it.matches("(keepalive|deadtime|initdead) \\w+"))
           .collect(Collectors.joining("\n"));
     } catch (IOException e) {

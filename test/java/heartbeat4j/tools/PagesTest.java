@@ -44,6 +44,7 @@ class PagesTest {
           "operations-and-maintenance.md",
           "troubleshooting.md",
           "install.md",
+          "tutorial.md",
           "migrate-from-heartbeat-3.md",
           "fencing.md",
           "nfs-on-lvm.md",

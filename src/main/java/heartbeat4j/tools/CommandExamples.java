@@ -8,7 +8,7 @@ import picocli.CommandLine.Help;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
 
-/** The examples in the help and the man page of each command. They use the README's cluster. */
+/** The examples in the help and the man page of each command. They use the tutorial's cluster. */
 public final class CommandExamples {
   /** A line for a shell, and one sentence on its effect. */
   public record Example(String command, String effect) {}

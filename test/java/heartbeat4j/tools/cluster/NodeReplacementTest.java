@@ -17,7 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code ha node replace} in the README's cluster, and the refusals that lead to it. */
+/** {@code ha node replace} in the tutorial's cluster, and the refusals that lead to it. */
 class NodeReplacementTest {
   @TempDir Path root;
   private InProcessCluster cluster;
