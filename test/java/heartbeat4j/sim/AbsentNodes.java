@@ -12,7 +12,7 @@ import java.util.function.Consumer;
  * a minority, so the others must run every group and they none. In a pair or with quorum off they
  * may be more, but are always powered off: behind a partition they would run every group too.
  */
-final class AbsentNodes {
+public final class AbsentNodes {
   private final World world;
   private final List<Machine> absentMachines;
   private final boolean dead;
@@ -25,7 +25,7 @@ final class AbsentNodes {
   }
 
   /** Chooses such a set in one run out of three. */
-  static Optional<AbsentNodes> draw(World world, Random random) {
+  public static Optional<AbsentNodes> draw(World world, Random random) {
     List<Machine> machines = new ArrayList<>(world.machines());
     Collections.shuffle(machines, random);
     boolean quorum = world.clusterSetup().requiresMajority();
@@ -37,20 +37,20 @@ final class AbsentNodes {
         : Optional.empty();
   }
 
-  List<Machine> present() {
+  public List<Machine> present() {
     return world.machines().stream().filter(machine -> !absentMachines.contains(machine)).toList();
   }
 
   /** These must not be started before they come back. */
-  List<Machine> withoutPower() {
+  public List<Machine> withoutPower() {
     return dead ? absentMachines : List.of();
   }
 
-  boolean areAbsent() {
+  public boolean areAbsent() {
     return absent;
   }
 
-  void leave() {
+  public void leave() {
     absent = true;
     String who = absentMachines.stream().map(Machine::name).toList().toString();
     world.trace(dead ? "power" : "network", "LEFT OUT " + who);
@@ -61,7 +61,7 @@ final class AbsentNodes {
     }
   }
 
-  void comeBack(Consumer<Machine> start) {
+  public void comeBack(Consumer<Machine> start) {
     absent = false;
     world.trace("world", "ALL ARE BACK");
     world.network().heal();

@@ -16,12 +16,12 @@ import java.util.Optional;
 import java.util.Random;
 
 /** The steps that tests of an {@link EditedCluster} share. */
-abstract class AbstractEditedClusterTest {
-  static final Group DISK = World.group("alice", "disk", "web");
+public abstract class AbstractEditedClusterTest {
+  public static final Group DISK = World.group("alice", "disk", "web");
   static final Group MAIL = World.group("bob", "mail");
 
-  final List<Operation> operations = new ArrayList<>();
-  EditedCluster cluster;
+  public final List<Operation> operations = new ArrayList<>();
+  public EditedCluster cluster;
 
   /** Reads words such as "alice bob witness:carol fence self_fence quorum_off". */
   static ClusterFile parse(String text) {
@@ -43,11 +43,11 @@ abstract class AbstractEditedClusterTest {
         words.contains("wait_for_all"));
   }
 
-  static NodeName name(String word) {
+  public static NodeName name(String word) {
     return NodeName.of(word.substring(word.indexOf(':') + 1));
   }
 
-  void start(String text, Group... lines) {
+  public void start(String text, Group... lines) {
     ClusterFile file = parse(text);
     cluster =
         new EditedCluster(
@@ -65,14 +65,14 @@ abstract class AbstractEditedClusterTest {
   }
 
   /** Each node gets the file and loads it, 40 s after the previous one. */
-  void load(String text, String... nodes) {
+  public void load(String text, String... nodes) {
     for (String node : nodes) {
       reload(text, node);
       cluster.run(40);
     }
   }
 
-  void reload(String text, String node) {
+  public void reload(String text, String node) {
     Machine machine = cluster.machine(node);
     cluster.edit(machine, parse(text));
     machine.reloadFiles();
@@ -92,7 +92,7 @@ abstract class AbstractEditedClusterTest {
         .toList();
   }
 
-  List<String> hosts(Group line) {
+  public List<String> hosts(Group line) {
     return cluster.hosts(line).stream().map(it -> it.name().text()).toList();
   }
 
@@ -110,7 +110,7 @@ abstract class AbstractEditedClusterTest {
     cluster.run(10);
   }
 
-  void confirmAliceOff(String on) {
+  public void confirmAliceOff(String on) {
     cluster.machine("alice").powerCut();
     cluster.machine(on).submitCommand(new OperatorCommand.ConfirmFence(name("alice")));
     cluster.run(15);

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * The history that the safety checks consult: when each daemon could not run, when scripts were
  * running, since when a group is being stopped, and what a previous daemon left running.
  */
-final class ActivityHistory {
+public final class ActivityHistory {
   /**
    * The fraction of deadtime by which a daemon may be late before it must treat that as a stall.
    */
@@ -38,7 +38,7 @@ final class ActivityHistory {
   // ---- recording ----
 
   /** Records whether the machine's daemon can run now; called whenever that may have changed. */
-  void recordDaemonState(Machine machine) {
+  public void recordDaemonState(Machine machine) {
     update(unresponsive, machine, !machine.isResponsive());
     update(suspended, machine, machine.isSuspended());
     update(frozen, machine, machine.isFrozen());
@@ -56,7 +56,7 @@ final class ActivityHistory {
     return state.computeIfAbsent(machine.index(), _ -> new Intervals());
   }
 
-  void onDaemonStarted(Machine machine) {
+  public void onDaemonStarted(Machine machine) {
     world.allLines().forEach(line -> lastStop.remove(Acquisitions.key(machine, line.name())));
     orphans.put(machine.index(), machine.scripts().active());
   }
@@ -79,12 +79,12 @@ final class ActivityHistory {
     }
   }
 
-  void onScriptEnded(Machine machine, GroupName group) {
+  public void onScriptEnded(Machine machine, GroupName group) {
     busy(Acquisitions.key(machine, group)).end(world.now());
   }
 
   /** The machine's running scripts were killed and will never report a result. */
-  void onScriptsKilled(Machine machine) {
+  public void onScriptsKilled(Machine machine) {
     world.allLines().forEach(group -> onScriptEnded(machine, group.name()));
   }
 

@@ -21,9 +21,9 @@ import java.util.stream.Stream;
  * Switches maintenance, standby and disabled groups on and off amid all other faults. When the
  * cluster has healed, one of the three is set again and must have exactly its documented effect.
  */
-final class AdminChaos {
+public final class AdminChaos {
   /** Seeds from here on have the clusters of {@link Topology}, plus these commands. */
-  static final long SEEDS_FROM = 1_000_000_000_000_000_000L;
+  public static final long SEEDS_FROM = 1_000_000_000_000_000_000L;
 
   /** Each yields two settings, which together exceed what a node stores of ended ones. */
   private static final int SPARE_LINES = 17;
@@ -38,14 +38,14 @@ final class AdminChaos {
 
   private boolean healed;
 
-  AdminChaos(World world, long seed, Chaos chaos) {
+  public AdminChaos(World world, long seed, Chaos chaos) {
     this.world = world;
     this.random = new Random(seed * 0x9E3779B97F4A7C15L + 41);
     this.chaos = chaos;
     this.seed = seed;
   }
 
-  void begin(HostChaos reloads) {
+  public void begin(HostChaos reloads) {
     if (new Random(seed * 0x9E3779B97F4A7C15L + 42).nextBoolean()
         && !world.mayUseHeartbeat3Protocol()) {
       manualMoves = Optional.of(new ManualMoves(world, seed, reloads));
@@ -98,7 +98,7 @@ final class AdminChaos {
    * The operator ends what any node shows, until no disk has a setting left. That must still hold
    * one heartbeat interval after the last command, because an earlier heartbeat may be in flight.
    */
-  void heal(long bound) {
+  public void heal(long bound) {
     healed = true;
     manualMoves.ifPresent(ManualMoves::heal);
     await(
@@ -115,7 +115,7 @@ final class AdminChaos {
   }
 
   /** Checks the effect of one random setting. Begins and ends in a healthy cluster. */
-  void verifyRandomSetting(Runnable awaitLiveness, long bound) {
+  public void verifyRandomSetting(Runnable awaitLiveness, long bound) {
     if (world.mayUseHeartbeat3Protocol()) {
       return;
     }

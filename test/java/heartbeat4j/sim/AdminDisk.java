@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /** The administrative state on one machine's disk, and since when each setting has been on. */
-final class AdminDisk {
+public final class AdminDisk {
   private static final AdminSetting.SettingKey CLUSTER_MAINTENANCE =
       new AdminSetting.SettingKey(AdminSetting.Kind.MAINTENANCE, AdminSetting.CLUSTER);
 
@@ -53,31 +53,31 @@ final class AdminDisk {
     return state.settings().stream().filter(it -> it.key().equals(CLUSTER_MAINTENANCE)).findAny();
   }
 
-  AdminState read() {
+  public AdminState read() {
     return state.afterElapsedSeconds(world.wallSeconds() - savedAt);
   }
 
-  List<AdminSetting.SettingKey> activeSettings() {
+  public List<AdminSetting.SettingKey> activeSettings() {
     return state.settings().stream().filter(AdminSetting::on).map(AdminSetting::key).toList();
   }
 
   /** When cluster maintenance was last switched off here; {@link Long#MIN_VALUE} if never. */
-  long clusterMaintenanceEndedAt() {
+  public long clusterMaintenanceEndedAt() {
     return clusterMaintenanceEndedAt;
   }
 
   /** Whether it was last switched off by its expiry. */
-  boolean hasClusterMaintenanceExpired() {
+  public boolean hasClusterMaintenanceExpired() {
     return clusterMaintenanceExpired;
   }
 
   /** When a command last ended it, or gave it an expiry; {@link Long#MIN_VALUE} if never. */
-  long clusterMaintenanceCommandAt() {
+  public long clusterMaintenanceCommandAt() {
     return clusterMaintenanceCommandAt;
   }
 
   /** Whether the maintenance of a group covers the resource, in whichever line it is now. */
-  boolean isInMaintenance(ResourceSlot slot) {
+  public boolean isInMaintenance(ResourceSlot slot) {
     String checksum = ConfigChecksums.checksum(ResourceIdentity.of(slot.resource()).name());
     return state.settings().stream()
         .filter(it -> it.on() && it.key().kind() == AdminSetting.Kind.MAINTENANCE)
@@ -85,7 +85,7 @@ final class AdminDisk {
   }
 
   /** Whether the setting was switched on before {@code time} and is still on. */
-  boolean wasActiveBefore(AdminSetting.Kind kind, String target, long time) {
+  public boolean wasActiveBefore(AdminSetting.Kind kind, String target, long time) {
     return !onSince.isEmpty()
         && onSince.getOrDefault(new AdminSetting.SettingKey(kind, target), Long.MAX_VALUE) < time;
   }

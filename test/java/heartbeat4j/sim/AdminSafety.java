@@ -21,7 +21,7 @@ import java.util.TreeSet;
  * is decided at the preceding status call, so only older settings count. Settings do not apply if a
  * peer may use the Heartbeat 3 protocol.
  */
-final class AdminSafety {
+public final class AdminSafety {
   private final World world;
   private final Map<String, Long> lastLaunch = new TreeMap<>();
   private final Set<String> startedByHand = new TreeSet<>();
@@ -34,22 +34,22 @@ final class AdminSafety {
   }
 
   /** How many scripts have been launched on all machines. */
-  long launches() {
+  public long launches() {
     return launches;
   }
 
   /** Lets a simulated operator act before any script is launched. */
-  void beforeLaunch(Runnable operator) {
+  public void beforeLaunch(Runnable operator) {
     beforeLaunch = operator;
   }
 
-  void onStartedByHand(Machine machine, ResourceSlot slot) {
+  public void onStartedByHand(Machine machine, ResourceSlot slot) {
     startedByHand.add(key(machine, slot));
     probedSinceManualStart.remove(key(machine, slot));
   }
 
   /** An unknown status counts as a probe only once maintenance has been turned off. */
-  void onStatusCall(Machine machine, GroupName group, ResourceSlot slot, boolean unknown) {
+  public void onStatusCall(Machine machine, GroupName group, ResourceSlot slot, boolean unknown) {
     if (!wasStartedByHand(machine, slot)) {
       return;
     }
@@ -60,12 +60,12 @@ final class AdminSafety {
     }
   }
 
-  boolean wasStartedByHand(Machine machine, ResourceSlot slot) {
+  public boolean wasStartedByHand(Machine machine, ResourceSlot slot) {
     return startedByHand.contains(key(machine, slot));
   }
 
   /** Whether an operator has started the resource, and maintenance has not ended there since. */
-  boolean isUnknownToDaemon(Machine machine, ResourceSlot slot) {
+  public boolean isUnknownToDaemon(Machine machine, ResourceSlot slot) {
     return wasStartedByHand(machine, slot) && !machine.admin().read().unprobed().isEmpty();
   }
 

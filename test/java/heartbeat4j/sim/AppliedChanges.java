@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  * Each resource has a parameter file, which decides which physical volume its start uses. The
  * script of a health check stands for all other files.
  */
-final class AppliedChanges {
+public final class AppliedChanges {
   private static final String CHECK_SCRIPT = "check";
 
   /** What one machine has on its disk. */
@@ -59,21 +59,21 @@ final class AppliedChanges {
   // ---- the operator ----
 
   /** Begins a change, which no machine has yet. */
-  void beginChange() {
+  public void beginChange() {
     newestChange++;
   }
 
   /** Lets the newest parameter file of the resource name another volume. */
-  void changeVolume(Resource resource) {
+  public void changeVolume(Resource resource) {
     newestVersions.merge(parameterFile(resource), 1, Integer::sum);
   }
 
-  void changeCheckScript() {
+  public void changeCheckScript() {
     newestVersions.merge(CHECK_SCRIPT, 1, Integer::sum);
   }
 
   /** Gives the machine the newest files and their record, and reloads its daemon. */
-  void apply(Machine machine, List<Group> haresources) {
+  public void apply(Machine machine, List<Group> haresources) {
     record(diskOf(machine));
     copyByHand(machine, haresources);
   }
@@ -92,7 +92,7 @@ final class AppliedChanges {
   }
 
   /** Completes the last change on a machine that has got its files by hand. */
-  void recordNewestChange(Machine machine) {
+  public void recordNewestChange(Machine machine) {
     if (diskOf(machine).change < newestChange) {
       record(diskOf(machine));
       machine.input(engine -> load(machine, engine));
@@ -100,7 +100,7 @@ final class AppliedChanges {
   }
 
   /** As {@link #apply}, without the record. */
-  void copyByHand(Machine machine, List<Group> haresources) {
+  public void copyByHand(Machine machine, List<Group> haresources) {
     diskOf(machine).versions = new TreeMap<>(newestVersions);
     diskOf(machine).writtenAt = world.now();
     machine.reload(haresources);
@@ -110,7 +110,7 @@ final class AppliedChanges {
    * A scenario's command: "copy NODES", "force-apply NODE", or "apply NODES" with nothing, "check",
    * "volume RESOURCE" or "with LINE; LINE".
    */
-  void command(String... words) {
+  public void command(String... words) {
     List<Group> file = world.groups();
     if (words.length > 2) {
       beginChange();
@@ -143,16 +143,16 @@ final class AppliedChanges {
   // ---- what the hosts have ----
 
   /** The volume that a start on the machine uses now. */
-  int volumeOn(Machine machine, Resource resource) {
+  public int volumeOn(Machine machine, Resource resource) {
     return diskOf(machine).versions.getOrDefault(parameterFile(resource), 0);
   }
 
-  int newestVolume(Resource resource) {
+  public int newestVolume(Resource resource) {
     return newestVersions.getOrDefault(parameterFile(resource), 0);
   }
 
   /** Whether the machine has missed a change, and has other files for that reason. */
-  boolean isOutdated(Machine machine) {
+  public boolean isOutdated(Machine machine) {
     Disk disk = diskOf(machine);
     return disk.change < newestChange
         && !(disk.versions.equals(newestVersions)
@@ -164,12 +164,12 @@ final class AppliedChanges {
   }
 
   /** Whether the machine has had the newest change since before that time. */
-  boolean hasNewestChangeSince(Machine machine, long time) {
+  public boolean hasNewestChangeSince(Machine machine, long time) {
     return diskOf(machine).change == newestChange && diskOf(machine).writtenAt < time;
   }
 
   /** Whether a start on the machine would run the newest line, on the newest volumes. */
-  boolean hasNewestDefinition(Machine machine, Group line) {
+  public boolean hasNewestDefinition(Machine machine, Group line) {
     return !isOutdated(machine)
         || (machine.groups().contains(line)
             && line.resources().stream().allMatch(it -> volumeOn(machine, it) == newestVolume(it)));

@@ -15,7 +15,7 @@ import java.util.function.Function;
 import java.util.stream.LongStream;
 
 /** Runs many seeds on all CPUs, each in a single thread, and sums up their statistics. */
-final class Campaign {
+public final class Campaign {
   private static final int FAILURES_MAX = 5;
 
   /** Seeds run between two checks of the time limit and the failure count. */
@@ -71,7 +71,7 @@ final class Campaign {
         .toList();
   }
 
-  static <T> List<T> runAll(LongStream seeds, Function<Long, T> run) {
+  public static <T> List<T> runAll(LongStream seeds, Function<Long, T> run) {
     return Parallel.map(CPUS, seeds.boxed(), run);
   }
 

@@ -12,7 +12,7 @@ import java.util.Random;
  * Injects the basic faults (crashes, link cuts, pauses, suspends and operator commands) until the
  * cluster is healed, and restarts daemons.
  */
-final class Chaos {
+public final class Chaos {
   private final World world;
   private final Random random;
   private final Cuts cuts;
@@ -22,23 +22,23 @@ final class Chaos {
   private List<Machine> off = List.of();
   private long timedMovesEnd;
 
-  Chaos(World world, Random random) {
+  public Chaos(World world, Random random) {
     this.world = world;
     this.random = random;
     this.cuts = new Cuts(world, random);
   }
 
   /** How many daemons were started. */
-  long restarts() {
+  public long restarts() {
     return restarts;
   }
 
   /** When the last time-limited move expires, if it was carried out at once. */
-  long timedMovesEnd() {
+  public long timedMovesEnd() {
     return timedMovesEnd;
   }
 
-  void begin() {
+  public void begin() {
     world.whenExited(machine -> startLater(machine, world.faults().downLength()));
     world.whenFenced(this::startAgain);
     // With a long initdead, a later start would miss most of the faults.
@@ -59,22 +59,22 @@ final class Chaos {
   }
 
   /** Stops injecting faults. */
-  void end() {
+  public void end() {
     healed = true;
   }
 
   /** From now on, a daemon that exits is restarted at once. */
-  void restartOnExit() {
+  public void restartOnExit() {
     world.whenExited(this::start);
   }
 
   /** Stops restarting daemons. */
-  void stopRestarting() {
+  public void stopRestarting() {
     ending = true;
     world.whenExited(_ -> {});
   }
 
-  void scheduleFault(long mean, Runnable fault) {
+  public void scheduleFault(long mean, Runnable fault) {
     if (mean == 0 || healed) {
       return;
     }
@@ -91,7 +91,7 @@ final class Chaos {
             });
   }
 
-  Machine anyMachine() {
+  public Machine anyMachine() {
     return world.machines().get(random.nextInt(world.machines().size()));
   }
 
@@ -100,11 +100,11 @@ final class Chaos {
   }
 
   /** Keeps these machines off until the next call, even if a start was scheduled. */
-  void keepOff(List<Machine> machines) {
+  public void keepOff(List<Machine> machines) {
     off = List.copyOf(machines);
   }
 
-  void start(Machine machine) {
+  public void start(Machine machine) {
     if (!machine.daemonRuns() && !ending && !off.contains(machine)) {
       restarts++;
       machine.start();

@@ -9,23 +9,23 @@ import java.util.Random;
  * Tests the promise of the verdict OK by trying it. A lasting fault damages the cluster's
  * protection; if any node still reports OK, every group must survive the shutdown of any one node.
  */
-final class CleanStopTrial {
+public final class CleanStopTrial {
   /** A fault that lasts until it is healed, and need not stop a group by itself. */
   record LatentFault(String description, Runnable injection) {}
 
   private final World world;
 
-  CleanStopTrial(World world) {
+  public CleanStopTrial(World world) {
     this.world = world;
   }
 
   /** The runs of the fixed seeds are kept. */
-  static boolean appliesTo(long seed) {
+  public static boolean appliesTo(long seed) {
     return seed % Topology.SEEDS_FROM >= DelayChaos.SEEDS_FROM;
   }
 
   /** Tries one fault and one node, and then repairs both. */
-  void runAndHeal(long seed, Chaos chaos) {
+  public void runAndHeal(long seed, Chaos chaos) {
     Random random = new Random(seed * 0x9E3779B97F4A7C15L + 89);
     List<LatentFault> faults = faults();
     Machine stopping = world.machines().get(random.nextInt(world.machines().size()));
@@ -104,7 +104,7 @@ final class CleanStopTrial {
   }
 
   /** Shuts the node down, and fails if a group is then down for longer than the liveness bound. */
-  void requireServiceWithout(Machine stopping) {
+  public void requireServiceWithout(Machine stopping) {
     world.trace(stopping.name(), "OPERATOR shuts it down, because a node reports OK");
     stopping.shutdown();
     OneWayFailure.requireService(world, "after OK and a clean stop of " + stopping.name());

@@ -5,20 +5,20 @@ import heartbeat4j.protocol.model.step.Event.OperatorCommand;
 import java.util.Random;
 
 /** Runs {@code ha clear} on random nodes amid the other faults; every command must get a reply. */
-final class ClearChaos {
+public final class ClearChaos {
   private final World world;
   private final Random random;
   private final boolean enabled;
   private boolean healed;
 
-  ClearChaos(World world, long seed) {
+  public ClearChaos(World world, long seed) {
     this.world = world;
     this.random = new Random(seed * 0x9E3779B97F4A7C15L + 97);
     // The runs of the fixed seeds are kept.
     this.enabled = seed % Topology.SEEDS_FROM >= DelayChaos.SEEDS_FROM && random.nextInt(3) == 0;
   }
 
-  void begin() {
+  public void begin() {
     if (enabled) {
       long mean = world.timing().deadtime().toNanos() * (1 + random.nextInt(6));
       world.scheduler().repeatRandomly(random, mean, () -> !healed, this::clearRandomGroup);
@@ -32,7 +32,7 @@ final class ClearChaos {
     machine.submitCommand(new OperatorCommand.Clear(group.name()));
   }
 
-  void heal() {
+  public void heal() {
     healed = true;
   }
 }

@@ -10,7 +10,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /** The directives of one machine's ha.cf that decide whose votes count and how nodes are fenced. */
-record ClusterFile(
+public record ClusterFile(
     List<NodeName> nodes,
     List<NodeName> witnesses,
     boolean quorum,
@@ -18,7 +18,7 @@ record ClusterFile(
     boolean selfFence,
     boolean waitForAll) {
   /** Without {@code wait_for_all}. */
-  ClusterFile(
+  public ClusterFile(
       List<NodeName> nodes,
       List<NodeName> witnesses,
       boolean quorum,
@@ -37,24 +37,24 @@ record ClusterFile(
     return new Quorum(quorum, witnesses, selfFence);
   }
 
-  MemberList members() {
+  public MemberList members() {
     return new MemberList(
         new TreeSet<>(nodes), new TreeSet<>(witnesses), quorum && nodes.size() > 2);
   }
 
-  List<NodeName> owners() {
+  public List<NodeName> owners() {
     return nodes.stream().filter(it -> !witnesses.contains(it)).toList();
   }
 
   /** Whether the configuration parser would accept it. */
-  boolean isValid() {
+  public boolean isValid() {
     return !nodes.isEmpty()
         && nodes.containsAll(witnesses)
         && (witnesses.isEmpty() || owners().size() >= 2)
         && (!selfFence || members().quorum());
   }
 
-  Row row() {
+  public Row row() {
     if (fenceDevice) {
       return Row.FENCING;
     }
@@ -65,7 +65,7 @@ record ClusterFile(
   }
 
   /** The lines as an operator would edit them: each prefers a node that may own it. */
-  List<Group> adapt(List<Group> lines) {
+  public List<Group> adapt(List<Group> lines) {
     return lines.stream()
         .map(
             it ->
@@ -75,7 +75,7 @@ record ClusterFile(
         .toList();
   }
 
-  ClusterFile withNodes(List<NodeName> changed) {
+  public ClusterFile withNodes(List<NodeName> changed) {
     return new ClusterFile(
         changed,
         witnesses.stream().filter(changed::contains).toList(),
@@ -85,15 +85,15 @@ record ClusterFile(
         waitForAll);
   }
 
-  ClusterFile withQuorum(boolean required) {
+  public ClusterFile withQuorum(boolean required) {
     return new ClusterFile(nodes, witnesses, required, fenceDevice, selfFence, waitForAll);
   }
 
-  ClusterFile withProtection(boolean device, boolean watchdog) {
+  public ClusterFile withProtection(boolean device, boolean watchdog) {
     return new ClusterFile(nodes, witnesses, quorum, device, watchdog, waitForAll);
   }
 
-  ClusterFile withWitnessToggled(NodeName node) {
+  public ClusterFile withWitnessToggled(NodeName node) {
     List<NodeName> changed =
         witnesses.contains(node)
             ? witnesses.stream().filter(it -> !it.equals(node)).toList()

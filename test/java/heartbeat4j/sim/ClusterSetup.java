@@ -17,28 +17,28 @@ import java.util.stream.IntStream;
  * @param quorum whether, with more than two nodes, only a majority may own groups
  * @param moves which groups move together
  */
-record ClusterSetup(
+public record ClusterSetup(
     List<Kind> kinds, List<Failback> failbacks, int witnesses, boolean quorum, GroupMoves moves) {
   /** Seeds from here on pair heartbeat4j with Heartbeat 3, the first node in even seeds. */
-  static final long MIXED_FROM = 1_000_000_000_000_000L;
+  public static final long MIXED_FROM = 1_000_000_000_000_000L;
 
   /** Seeds from here on have three machines or more. */
-  static final long MULTI_NODE_FROM = 2_000_000_000_000_000L;
+  public static final long MULTI_NODE_FROM = 2_000_000_000_000_000L;
 
   /** Seeds from here on also have ping nodes, and an operator who moves a group. */
-  static final long MULTI_NODE_WITH_PINGS_FROM = 3_000_000_000_000_000L;
+  public static final long MULTI_NODE_WITH_PINGS_FROM = 3_000_000_000_000_000L;
 
   /** Seeds from here on are like the previous range, with {@code quorum off}. */
-  static final long QUORUM_OFF_FROM = 4_000_000_000_000_000L;
+  public static final long QUORUM_OFF_FROM = 4_000_000_000_000_000L;
 
   /** Seeds from here on are pairs of earlier releases, which move whole resource sets only. */
-  static final long EARLIER_RELEASE_FROM = 5_000_000_000_000_000L;
+  public static final long EARLIER_RELEASE_FROM = 5_000_000_000_000_000L;
 
   /** Seeds from here on are pairs whose nodes switch between this and such an earlier release. */
-  static final long RELEASE_SWITCH_FROM = 6_000_000_000_000_000L;
+  public static final long RELEASE_SWITCH_FROM = 6_000_000_000_000_000L;
 
   /** Seeds from here on are clusters of any size with a dozen groups that move independently. */
-  static final long MANY_GROUPS_FROM = 7_000_000_000_000_000L;
+  public static final long MANY_GROUPS_FROM = 7_000_000_000_000_000L;
 
   private static final List<String> NAMES =
       List.of(
@@ -50,11 +50,11 @@ record ClusterSetup(
 
   private static final int WITH_WITNESS_FROM = 13;
 
-  static boolean isMixed(long seed) {
+  public static boolean isMixed(long seed) {
     return seed > MIXED_FROM && seed < MULTI_NODE_FROM;
   }
 
-  static boolean isMultiNodeSeed(long seed) {
+  public static boolean isMultiNodeSeed(long seed) {
     if (seed >= Topology.SEEDS_FROM) {
       return machines(seed) > 2;
     }
@@ -63,16 +63,16 @@ record ClusterSetup(
         : seed >= MULTI_NODE_FROM && seed < EARLIER_RELEASE_FROM;
   }
 
-  static boolean isMultiNodeSeedWithPings(long seed) {
+  public static boolean isMultiNodeSeedWithPings(long seed) {
     return seed >= MULTI_NODE_WITH_PINGS_FROM && seed < EARLIER_RELEASE_FROM;
   }
 
-  static boolean hasManyGroups(long seed) {
+  public static boolean hasManyGroups(long seed) {
     return seed >= MANY_GROUPS_FROM && seed < Topology.SEEDS_FROM;
   }
 
   /** Which groups move together on the heartbeat4j nodes of this seed. */
-  static GroupMoves moves(long seed) {
+  public static GroupMoves moves(long seed) {
     if (seed >= EARLIER_RELEASE_FROM && seed < RELEASE_SWITCH_FROM) {
       return GroupMoves.AS_HEARTBEAT;
     }
@@ -81,31 +81,31 @@ record ClusterSetup(
     return alone ? GroupMoves.ALONE : GroupMoves.TOGETHER;
   }
 
-  static boolean switchesReleases(long seed) {
+  public static boolean switchesReleases(long seed) {
     return seed >= RELEASE_SWITCH_FROM && seed < MANY_GROUPS_FROM;
   }
 
   /** Whether the seed's cluster has ping nodes, as about one pair in four does. */
-  static boolean hasPingNodes(long seed) {
+  public static boolean hasPingNodes(long seed) {
     return seed < 0
         || isMultiNodeSeedWithPings(seed)
         || (seed >= EARLIER_RELEASE_FROM && seed < MANY_GROUPS_FROM && seed % 7 < 2);
   }
 
-  static boolean needsQuorum(long seed) {
+  public static boolean needsQuorum(long seed) {
     return Topology.of(seed)
         .map(Topology::quorum)
         .orElse(seed < QUORUM_OFF_FROM || hasManyGroups(seed));
   }
 
   /** The cluster size, which depends on the seed alone and not on random draws. */
-  static int machines(long seed) {
+  public static int machines(long seed) {
     return Topology.of(seed)
         .map(Topology::machines)
         .orElseGet(() -> isMultiNodeSeed(seed) ? MULTI_NODE_SIZES[kind(seed)] : 2);
   }
 
-  static int witnesses(long seed) {
+  public static int witnesses(long seed) {
     return Topology.of(seed)
         .map(Topology::witnesses)
         .orElseGet(() -> isMultiNodeSeed(seed) && kind(seed) >= WITH_WITNESS_FROM ? 1 : 0);
@@ -116,7 +116,7 @@ record ClusterSetup(
   }
 
   /** The {@code number}th seed among those with that many machines. */
-  static long multiNodeSeed(long number, int machines) {
+  public static long multiNodeSeed(long number, int machines) {
     int[] kinds =
         IntStream.range(0, MULTI_NODE_SIZES.length)
             .filter(kind -> MULTI_NODE_SIZES[kind] == machines)
@@ -127,21 +127,21 @@ record ClusterSetup(
   }
 
   /** The corresponding seed of the same cluster size with ping nodes and a planned move. */
-  static long withPingNodes(long multiNodeSeed) {
+  public static long withPingNodes(long multiNodeSeed) {
     return multiNodeSeed - MULTI_NODE_FROM + MULTI_NODE_WITH_PINGS_FROM;
   }
 
   /** The corresponding seed of the same cluster size with {@code quorum off}. */
-  static long withoutQuorum(long multiNodeSeed) {
+  public static long withoutQuorum(long multiNodeSeed) {
     return multiNodeSeed - MULTI_NODE_FROM + QUORUM_OFF_FROM;
   }
 
   /** A pair of heartbeat4j nodes. */
-  static ClusterSetup heartbeat4jOnly(Failback failback) {
+  public static ClusterSetup heartbeat4jOnly(Failback failback) {
     return heartbeat4jOnly(failback, 2, 0);
   }
 
-  static ClusterSetup heartbeat4jOnly(Failback failback, int machines, int witnesses) {
+  public static ClusterSetup heartbeat4jOnly(Failback failback, int machines, int witnesses) {
     return new ClusterSetup(
         Collections.nCopies(machines, Kind.OURS),
         Collections.nCopies(machines, failback),
@@ -154,7 +154,7 @@ record ClusterSetup(
    * A pair of heartbeat4j and Heartbeat 3. Their auto_failback settings sometimes differ, but both
    * or neither are legacy: otherwise even two Heartbeat 3 nodes lose groups.
    */
-  static ClusterSetup mixed(Random random, boolean firstIsHeartbeat3) {
+  public static ClusterSetup mixed(Random random, boolean firstIsHeartbeat3) {
     Failback[] values = Failback.values();
     Failback first = values[random.nextInt(values.length)];
     Failback drawn = random.nextInt(5) == 0 ? values[random.nextInt(values.length)] : first;
@@ -165,43 +165,43 @@ record ClusterSetup(
   }
 
   /** As with {@code quorum off}. */
-  ClusterSetup withoutQuorum() {
+  public ClusterSetup withoutQuorum() {
     return new ClusterSetup(kinds, failbacks, witnesses, false, moves);
   }
 
   /** A copy with another rule for which groups move together. */
-  ClusterSetup with(GroupMoves other) {
+  public ClusterSetup with(GroupMoves other) {
     return new ClusterSetup(kinds, failbacks, witnesses, quorum, other);
   }
 
-  boolean hasHeartbeat3() {
+  public boolean hasHeartbeat3() {
     return kinds.contains(Kind.C);
   }
 
   /** Whether there are more than two nodes, so that ownership is decided by votes. */
-  boolean isMultiNode() {
+  public boolean isMultiNode() {
     return size() > 2;
   }
 
-  boolean requiresMajority() {
+  public boolean requiresMajority() {
     return isMultiNode() && quorum;
   }
 
-  int size() {
+  public int size() {
     return kinds.size();
   }
 
   /** The node names of a cluster of that size. */
-  static List<String> nodeNames(int machines) {
+  public static List<String> nodeNames(int machines) {
     return NAMES.subList(0, machines);
   }
 
-  List<NodeName> names() {
+  public List<NodeName> names() {
     return NAMES.subList(0, size()).stream().map(NodeName::of).toList();
   }
 
   /** Whether the machine is a witness, which votes but never owns a group. */
-  boolean isWitness(int index) {
+  public boolean isWitness(int index) {
     return index >= size() - witnesses;
   }
 }

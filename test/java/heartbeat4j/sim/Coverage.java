@@ -14,13 +14,13 @@ import java.util.Map;
  * @param excluded an assumption of the table did not hold
  * @param modelSteps how many steps of each kind {@link ModelConformance} has checked
  */
-record Coverage(long checked, long exempt, long excluded, Map<ModelStep, Long> modelSteps) {
-  static final Coverage NONE = new Coverage(0, 0, 0, Map.of());
+public record Coverage(long checked, long exempt, long excluded, Map<ModelStep, Long> modelSteps) {
+  public static final Coverage NONE = new Coverage(0, 0, 0, Map.of());
   static final Coverage CHECKED = new Coverage(1, 0, 0, Map.of());
   static final Coverage EXEMPT = new Coverage(0, 1, 0, Map.of());
   static final Coverage EXCLUDED = new Coverage(0, 0, 1, Map.of());
 
-  Coverage plus(Coverage other) {
+  public Coverage plus(Coverage other) {
     Map<ModelStep, Long> steps = modelSteps;
     if (!other.modelSteps.isEmpty()) {
       steps = new EnumMap<>(other.modelSteps);

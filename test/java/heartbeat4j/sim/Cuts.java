@@ -6,13 +6,13 @@ import java.util.List;
 import java.util.Random;
 
 /** Creates network partitions between machines, as failing cables, switches and filters do. */
-final class Cuts {
+public final class Cuts {
   private static final int KINDS = 6;
 
   private final World world;
   private final Random random;
 
-  Cuts(World world, Random random) {
+  public Cuts(World world, Random random) {
     this.world = world;
     this.random = random;
   }
@@ -47,7 +47,7 @@ final class Cuts {
   }
 
   /** Cuts the machine off from all others, on all links. */
-  void isolate(Machine machine, long until) {
+  public void isolate(Machine machine, long until) {
     String kind = isolate(machine, true, until);
     world.trace("network", "CUT %s until %s".formatted(kind, Time.text(until)));
   }
@@ -90,7 +90,7 @@ final class Cuts {
   }
 
   /** Cuts two sets of machines apart until healed, in both directions and on all links. */
-  static void partition(World world, List<Machine> some, List<Machine> rest) {
+  public static void partition(World world, List<Machine> some, List<Machine> rest) {
     for (Machine one : some) {
       for (Machine other : rest) {
         cutOneWay(world, one, other);
@@ -100,7 +100,7 @@ final class Cuts {
   }
 
   /** Cuts one direction until healed, on all links. */
-  static void cutOneWay(World world, Machine from, Machine to) {
+  public static void cutOneWay(World world, Machine from, Machine to) {
     for (int link = 0; link < world.linkCount(); link++) {
       world.network().cut(from.index(), to.index(), link, Long.MAX_VALUE);
     }

@@ -9,9 +9,9 @@ import java.util.Random;
  * Makes links hold their packets for many deadtimes, in the rows whose guarantee does not depend on
  * network delay. The delays are mixed with the faults that make an outdated heartbeat dangerous.
  */
-final class DelayChaos {
+public final class DelayChaos {
   /** The offset within each range of seeds; the runs of the fixed seeds below it are kept. */
-  static final long SEEDS_FROM = 2_000_000_000L;
+  public static final long SEEDS_FROM = 2_000_000_000L;
 
   private static final int DEADTIMES_MAX = 12;
 
@@ -22,25 +22,25 @@ final class DelayChaos {
   /** Incremented by {@link #heal}, which cancels the later steps of the faults so far. */
   private int healings;
 
-  DelayChaos(World world, long seed, Chaos chaos) {
+  public DelayChaos(World world, long seed, Chaos chaos) {
     this.world = world;
     this.random = new Random(seed * 0x9E3779B97F4A7C15L + 83);
     this.chaos = chaos;
   }
 
-  static boolean appliesTo(long seed) {
+  public static boolean appliesTo(long seed) {
     return seed % Topology.SEEDS_FROM >= SEEDS_FROM
         && Topology.of(seed).filter(it -> Row.SAFE.contains(it.row())).isPresent();
   }
 
   /** Half of the runs have no delays in this phase, so that the other faults also occur alone. */
-  void begin() {
+  public void begin() {
     if (random.nextBoolean()) {
       chaos.scheduleFault(deadtimes(4, 16), this::injectFault);
     }
   }
 
-  void heal() {
+  public void heal() {
     healings++;
   }
 
@@ -48,7 +48,7 @@ final class DelayChaos {
    * Injects one fault into a healthy cluster, and heals it. Amid the other faults, a cluster seldom
    * stays up for as long as its heartbeats are delayed.
    */
-  void disturbHealthyCluster() {
+  public void disturbHealthyCluster() {
     injectFault();
     world.scheduler().runUntil(world.now() + deadtimes(DEADTIMES_MAX, 2 * DEADTIMES_MAX));
     world.trace("world", "HEALED");

@@ -18,8 +18,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** Five simulated hosts, each with an ha.cf of its own, and what an operator sees of them. */
-final class EditedCluster {
-  static final Timing TIMING =
+public final class EditedCluster {
+  public static final Timing TIMING =
       new Timing(
           Duration.ofSeconds(1),
           Duration.ofMillis(2500),
@@ -31,7 +31,7 @@ final class EditedCluster {
   private List<Group> lines;
 
   /** No daemon runs yet. The machines are alice to erin, and frank if the first file lists him. */
-  EditedCluster(
+  public EditedCluster(
       Random random,
       Faults faults,
       ClusterFile first,
@@ -57,20 +57,20 @@ final class EditedCluster {
     machines(first).forEach(it -> it.edit(first, lines));
   }
 
-  World world() {
+  public World world() {
     return world;
   }
 
-  Machine machine(String name) {
+  public Machine machine(String name) {
     return world.machine(NodeName.of(name));
   }
 
-  List<Machine> machines(ClusterFile file) {
+  public List<Machine> machines(ClusterFile file) {
     return file.nodes().stream().map(world::machine).toList();
   }
 
   /** From now on, the weaker of the two guarantees is checked. */
-  void edit(Machine machine, ClusterFile file) {
+  public void edit(Machine machine, ClusterFile file) {
     world.trace(machine.name(), "EDITS " + file);
     Row row = Row.of(world);
     world.setRow(file.row().compareTo(row) > 0 ? file.row() : row);
@@ -115,12 +115,12 @@ final class EditedCluster {
     machine.start();
   }
 
-  void run(long seconds) {
+  public void run(long seconds) {
     world.scheduler().runUntil(world.now() + seconds * Time.SECOND);
   }
 
   /** Returns whether the condition has come true within that time. */
-  boolean await(long seconds, BooleanSupplier condition) {
+  public boolean await(long seconds, BooleanSupplier condition) {
     for (long i = 0; i < seconds && !condition.getAsBoolean(); i++) {
       run(1);
     }
@@ -132,7 +132,7 @@ final class EditedCluster {
   }
 
   /** The hosts on which any resource of the line really runs. */
-  List<Machine> hosts(Group line) {
+  public List<Machine> hosts(Group line) {
     return world.machines().stream().filter(it -> it.scripts().runsAny(line.name())).toList();
   }
 

@@ -11,7 +11,7 @@ import heartbeat4j.protocol.model.step.RequestId;
 import java.util.Optional;
 
 /** Runs the real heartbeat4j engine as the program of a simulated machine. */
-record EngineProgram(Engine engine) implements NodeProgram {
+public record EngineProgram(Engine engine) implements NodeProgram {
   @Override
   public void packetArrived(Moment now, byte[] packet, LinkName link, String sender) {
     engine.onPacket(now, packet, link, sender);

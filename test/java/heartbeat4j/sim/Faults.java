@@ -14,7 +14,7 @@ import java.util.Random;
  * @param delayMean of the exponential delay of a packet
  * @param crashMean mean time between power cuts, likewise for the other means; 0 means never
  */
-record Faults(
+public record Faults(
     int links,
     double loss,
     double duplicates,
@@ -37,11 +37,11 @@ record Faults(
     double scriptLies,
     double driftPartsPerMillion) {
 
-  static final Faults NONE =
+  public static final Faults NONE =
       new Faults(
           1, 0, 0, 0, 0, MILLISECOND, 0, 0, 0, 0, 0, 0, 0, 0, 0, SECOND, MILLISECOND, 0, 0, 0, 0);
 
-  static Faults draw(Random random, long deadtime) {
+  public static Faults draw(Random random, long deadtime) {
     return new Faults(
         1 + random.nextInt(2),
         sometimes(random, 0.5) * random.nextDouble() * 0.3,
@@ -71,7 +71,7 @@ record Faults(
    * fault of heartbeat4j. With slower scripts, Heartbeat 3 hands over groups that its own takeover
    * script is still starting.
    */
-  Faults withoutFailures() {
+  public Faults withoutFailures() {
     return new Faults(
         links,
         0,
@@ -97,7 +97,7 @@ record Faults(
   }
 
   /** Removes lying and hanging scripts: Heartbeat 3 trusts every status and has no timeout. */
-  Faults withHonestScripts() {
+  public Faults withHonestScripts() {
     return new Faults(
         links,
         loss,
@@ -122,7 +122,7 @@ record Faults(
         driftPartsPerMillion);
   }
 
-  boolean isHarmless() {
+  public boolean isHarmless() {
     return crashMean + daemonCrashMean + cutMean + pauseMean + suspendMean == 0
         && loss + duplicates + flips + replays + scriptFails + scriptHangs + scriptLies == 0;
   }

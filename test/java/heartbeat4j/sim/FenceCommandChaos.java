@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Random;
 
 /** Injects {@code ha fence}, and {@code ha fence-confirm} by an operator who tells the truth. */
-final class FenceCommandChaos {
+public final class FenceCommandChaos {
   /** One run in this many has each of the two commands. */
   private static final int ONE_IN = 3;
 
@@ -13,12 +13,12 @@ final class FenceCommandChaos {
   private final Random random;
   private boolean healed;
 
-  FenceCommandChaos(World world, long seed) {
+  public FenceCommandChaos(World world, long seed) {
     this.world = world;
     this.random = new Random(seed * 0x9E3779B97F4A7C15L + 71);
   }
 
-  void begin() {
+  public void begin() {
     schedule(this::fence);
     schedule(this::powerOff);
   }
@@ -29,7 +29,7 @@ final class FenceCommandChaos {
     }
   }
 
-  void heal() {
+  public void heal() {
     healed = true;
   }
 

@@ -16,7 +16,7 @@ import java.util.function.ToLongBiFunction;
  * shorter only if maintenance expires, and a command has changed its end before the split was
  * noticed.
  */
-final class FenceSafety {
+public final class FenceSafety {
   /** Allows for clock drift. */
   private static final double DRIFT_FACTOR = 0.998;
 
@@ -38,7 +38,7 @@ final class FenceSafety {
     this.silence = silence;
   }
 
-  void onAttemptStarted(Machine by, Machine victim, String reason) {
+  public void onAttemptStarted(Machine by, Machine victim, String reason) {
     if (reason.equals(FenceLog.REASON_DEAD)) {
       requireEvidence(by, victim);
       requireFenceDelay(by, victim);
@@ -54,11 +54,11 @@ final class FenceSafety {
   }
 
   /** How many attempts have begun so far. */
-  long attempts() {
+  public long attempts() {
     return attempts;
   }
 
-  void onAttemptEnded(Machine by) {
+  public void onAttemptEnded(Machine by) {
     begun.remove(by.index());
     ended.put(by.index(), world.now());
   }

@@ -8,12 +8,12 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** Sabotage that rewrites heartbeats to acknowledge the receiver's latest one, received or not. */
-final class ForgedAcknowledgements {
+public final class ForgedAcknowledgements {
   private final World world;
   private final Forger forger;
   private final Map<Integer, Message.Header> newest = new TreeMap<>();
 
-  ForgedAcknowledgements(World world, Forger forger) {
+  public ForgedAcknowledgements(World world, Forger forger) {
     this.world = world;
     this.forger = forger;
   }
@@ -24,7 +24,7 @@ final class ForgedAcknowledgements {
   }
 
   /** Records the sender's latest heartbeat. */
-  void recordSent(int from, byte[] packet) {
+  public void recordSent(int from, byte[] packet) {
     if (isActive()) {
       Forger.read(packet)
           .filter(message -> message.body() instanceof Body.Status)
@@ -33,7 +33,7 @@ final class ForgedAcknowledgements {
   }
 
   /** Returns the packet unchanged unless this sabotage is active. */
-  byte[] forge(int to, byte[] packet) {
+  public byte[] forge(int to, byte[] packet) {
     return isActive() && newest.containsKey(to)
         ? forger.rewrite(packet, message -> withAcknowledgement(newest.get(to), message))
         : packet;

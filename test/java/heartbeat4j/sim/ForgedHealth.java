@@ -6,17 +6,17 @@ import heartbeat4j.protocol.model.message.HealthReport;
 import heartbeat4j.protocol.model.message.Message;
 
 /** Sabotage that rewrites heartbeats so that every sender reports itself healthy. */
-final class ForgedHealth {
+public final class ForgedHealth {
   private final World world;
   private final Forger forger;
 
-  ForgedHealth(World world, Forger forger) {
+  public ForgedHealth(World world, Forger forger) {
     this.world = world;
     this.forger = forger;
   }
 
   /** Returns the packet unchanged unless this sabotage is active. */
-  byte[] forge(byte[] packet) {
+  public byte[] forge(byte[] packet) {
     boolean forged =
         world.sabotage() == Sabotage.HEALTH_IS_NOT_TOLD
             || world.sabotage() == Sabotage.POINTS_ARE_NOT_TOLD;

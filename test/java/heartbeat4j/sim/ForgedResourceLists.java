@@ -8,9 +8,9 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /** Sabotage that rewrites heartbeats so that they list no running and no wanted resource. */
-record ForgedResourceLists(World world, Forger forger) {
+public record ForgedResourceLists(World world, Forger forger) {
   /** Returns the packet unchanged unless this sabotage is active. */
-  byte[] forge(byte[] packet) {
+  public byte[] forge(byte[] packet) {
     return world.sabotage() == Sabotage.RESOURCES_ARE_NOT_LISTED
         ? forger.rewrite(packet, ForgedResourceLists::withEmptyLists)
         : packet;

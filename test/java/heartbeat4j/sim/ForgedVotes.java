@@ -14,17 +14,17 @@ import java.util.function.UnaryOperator;
  * Sabotage that rewrites heartbeats so that the sender votes for the receiver for every group, or
  * advertises a vote timeout of 1 ms.
  */
-final class ForgedVotes {
+public final class ForgedVotes {
   private final World world;
   private final Forger forger;
 
-  ForgedVotes(World world, Forger forger) {
+  public ForgedVotes(World world, Forger forger) {
     this.world = world;
     this.forger = forger;
   }
 
   /** Returns the packet unchanged unless a vote sabotage applies to this sender. */
-  byte[] forge(int from, int to, byte[] packet) {
+  public byte[] forge(int from, int to, byte[] packet) {
     if (world.sabotage() == Sabotage.VOTE_IS_FREED_EARLY) {
       return forger.rewrite(packet, message -> with(message, ForgedVotes::withShortVoteTimeout));
     }

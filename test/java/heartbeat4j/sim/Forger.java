@@ -15,20 +15,20 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
 /** Alters packets and signs them with the cluster's key, to simulate broken protocol rules. */
-final class Forger {
+public final class Forger {
   private record Newest(Generation generation, long sequence) {}
 
   private final Keyring keyring;
   private final EncodingOptions encodingOptions;
   private final Map<Integer, Newest> newest = new TreeMap<>();
 
-  Forger(Keyring keyring, EncodingOptions encodingOptions) {
+  public Forger(Keyring keyring, EncodingOptions encodingOptions) {
     this.keyring = keyring;
     this.encodingOptions = encodingOptions;
   }
 
   /** Records the sender's latest generation and sequence number. */
-  void recordSent(int from, byte[] packet) {
+  public void recordSent(int from, byte[] packet) {
     read(packet)
         .map(Message::header)
         .filter(header -> header.sequence() > 0)
@@ -36,7 +36,7 @@ final class Forger {
   }
 
   /** Returns the same message with its sender's next sequence number. */
-  byte[] renumber(int from, byte[] packet) {
+  public byte[] renumber(int from, byte[] packet) {
     Optional<Message> message = read(packet).filter(m -> m.header().sequence() > 0);
     if (message.isEmpty()) {
       return packet;
@@ -48,7 +48,7 @@ final class Forger {
   }
 
   /** Applies a change to the message and signs the result. */
-  byte[] rewrite(byte[] packet, UnaryOperator<Message> change) {
+  public byte[] rewrite(byte[] packet, UnaryOperator<Message> change) {
     return read(packet).map(change).flatMap(this::seal).orElse(packet);
   }
 
@@ -77,7 +77,7 @@ final class Forger {
   }
 
   /** Decodes a packet without verifying its signature; empty if it is malformed. */
-  static Optional<Message> read(byte[] packet) {
+  public static Optional<Message> read(byte[] packet) {
     if (!(Envelope.open(packet) instanceof Envelope.Opened opened)) {
       return Optional.empty();
     }

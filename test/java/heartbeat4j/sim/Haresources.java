@@ -11,14 +11,14 @@ import java.util.Optional;
 import java.util.Random;
 
 /** Generates haresources files, and an operator's edits to them. */
-final class Haresources {
+public final class Haresources {
   private static final String DISK = "Filesystem::/dev/sdb::/data";
 
   private final Random random;
   private final List<NodeName> owners;
   private int added;
 
-  Haresources(Random random, ClusterSetup clusterSetup) {
+  public Haresources(Random random, ClusterSetup clusterSetup) {
     this.random = random;
     this.owners = clusterSetup.names().subList(0, clusterSetup.size() - clusterSetup.witnesses());
   }
@@ -28,7 +28,7 @@ final class Haresources {
    *
    * @param addressOnTwoNodes lines of different nodes name one address
    */
-  List<Group> draw(boolean addressOnTwoNodes) {
+  public List<Group> draw(boolean addressOnTwoNodes) {
     int first = random.nextInt(owners.size());
     String one = owners.get(first).text();
     String other = owners.get((first + 1) % owners.size()).text();
@@ -59,7 +59,7 @@ final class Haresources {
   /**
    * The file after one edit. A line is named after its first resource, so most edits rename one.
    */
-  List<Group> edit(List<Group> file) {
+  public List<Group> edit(List<Group> file) {
     return switch (random.nextInt(8)) {
       case 0 -> editInside(file);
       case 1 -> editInside(editAtEnds(file));
@@ -166,7 +166,7 @@ final class Haresources {
    *
    * @param resource the edit applies to this resource, or to its line
    */
-  List<Group> regroup(List<Group> file, Resource resource) {
+  public List<Group> regroup(List<Group> file, Resource resource) {
     Group from =
         file.stream()
             .filter(it -> it.resources().contains(resource))

@@ -21,7 +21,7 @@ import java.util.TreeMap;
  * move to the healthiest node. Uses its own random generators, so that the other faults of a seed
  * are unaffected.
  */
-final class HealthChaos {
+public final class HealthChaos {
   /** One run in this many has health checks. */
   private static final int ONE_IN = 4;
 
@@ -30,7 +30,7 @@ final class HealthChaos {
   private final Random interfaceRandom;
   private boolean healed;
 
-  HealthChaos(World world, long seed) {
+  public HealthChaos(World world, long seed) {
     this.world = world;
     this.random = new Random(seed * 0x9E3779B97F4A7C15L + 6);
     boolean drawn = random.nextInt(ONE_IN) == 0;
@@ -72,11 +72,11 @@ final class HealthChaos {
   }
 
   /** Whether this run has any health check. */
-  boolean isEnabled() {
+  public boolean isEnabled() {
     return !world.checks().checks().isEmpty();
   }
 
-  void begin() {
+  public void begin() {
     if (isEnabled()) {
       long mean = deadtime() * (1 + random.nextInt(8));
       world.scheduler().repeatRandomly(random, mean, () -> !healed, this::changeRandomCheck);
@@ -109,7 +109,7 @@ final class HealthChaos {
     }
   }
 
-  void heal() {
+  public void heal() {
     healed = true;
     setAll(true);
     world.checks().openWindow(true);
@@ -122,12 +122,12 @@ final class HealthChaos {
   }
 
   /** The time that health checks add to the liveness bound. */
-  long extraLivenessNanos() {
+  public long extraLivenessNanos() {
     return isEnabled() ? world.checks().reactionNanosMax() : 0;
   }
 
   /** Verifies placement when some checks fail, then when all fail, then when all recover. */
-  void verifyPlacement(Runnable awaitLiveness, long bound) {
+  public void verifyPlacement(Runnable awaitLiveness, long bound) {
     if (!isEnabled() || !canMoveGroups()) {
       return;
     }

@@ -1,7 +1,7 @@
 package heartbeat4j.sim;
 
 /** The errors that the simulated Heartbeat 3 logs. */
-enum Heartbeat3Error {
+public enum Heartbeat3Error {
   /** A packet belongs to an earlier generation of the peer. */
   OLD_GENERATION,
   /** The peer has acknowledged a sequence number that was not sent yet. */

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.function.Consumer;
 
 /** The operating system services that the simulated Heartbeat 3 uses. */
-interface Heartbeat3Host {
+public interface Heartbeat3Host {
   Moment now();
 
   long wallSeconds();

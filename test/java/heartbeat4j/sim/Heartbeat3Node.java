@@ -27,7 +27,7 @@ import java.util.Random;
  * heartbeats, failure detection, delayed reading of input, local delivery of its own messages
  * before they are sent, and restarting itself. {@link Heartbeat3Resources} manages its resources.
  */
-final class Heartbeat3Node implements NodeProgram {
+public final class Heartbeat3Node implements NodeProgram {
   private static final long NEVER = Long.MAX_VALUE;
   private static final long POLL = 250 * Time.MILLISECOND;
   private static final int LATENCY_MAX = 490;
@@ -56,7 +56,7 @@ final class Heartbeat3Node implements NodeProgram {
   private boolean startsAgain;
   private boolean ended;
 
-  Heartbeat3Node(Heartbeat3Host host, EngineConfig setup, Generation generation, long seed) {
+  public Heartbeat3Node(Heartbeat3Host host, EngineConfig setup, Generation generation, long seed) {
     this.host = host;
     this.policy = setup.policy();
     this.random = new Random(seed);
@@ -381,11 +381,11 @@ final class Heartbeat3Node implements NodeProgram {
     return resources.view(peer.state);
   }
 
-  boolean isLegacy() {
+  public boolean isLegacy() {
     return policy.failback() == Failback.LEGACY;
   }
 
-  Heartbeat3Resources resources() {
+  public Heartbeat3Resources resources() {
     return resources;
   }
 

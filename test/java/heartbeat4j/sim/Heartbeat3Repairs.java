@@ -8,18 +8,18 @@ import java.util.function.Consumer;
 /**
  * Performs the manual repairs that Heartbeat 3 needs, and would need with a Heartbeat 3 peer too.
  */
-final class Heartbeat3Repairs {
+public final class Heartbeat3Repairs {
   private final World world;
   private final long healedAt;
   private final Consumer<Machine> start;
 
-  Heartbeat3Repairs(World world, long healedAt, Consumer<Machine> start) {
+  public Heartbeat3Repairs(World world, long healedAt, Consumer<Machine> start) {
     this.world = world;
     this.healedAt = healedAt;
     this.start = start;
   }
 
-  void repair(Machine machine) {
+  public void repair(Machine machine) {
     if (!(machine.program().orElse(null) instanceof Heartbeat3Node node)) {
       return;
     }

@@ -16,8 +16,8 @@ import java.util.Optional;
  * The resource state of the simulated Heartbeat 3: its phase, both nodes' holdings and the handover
  * in progress. Also acquires the local groups.
  */
-abstract class Heartbeat3ResourceState {
-  enum Phase {
+public abstract class Heartbeat3ResourceState {
+  public enum Phase {
     INIT,
     STARTING,
     BOTHSTARTING,
@@ -45,7 +45,7 @@ abstract class Heartbeat3ResourceState {
   final Heartbeat3Jobs jobs;
   final NodeName other;
   final boolean legacy;
-  Phase phase = Phase.INIT;
+  public Phase phase = Phase.INIT;
   Holdings mine = Holdings.NONE;
   Holdings theirs = Holdings.NONE;
   boolean listens;
@@ -59,10 +59,10 @@ abstract class Heartbeat3ResourceState {
   long failbackAt = UNSET;
   long localTakeoverAt = UNSET;
   boolean wantsToStop;
-  long tookAt;
+  public long tookAt;
 
   /** The end of its takeover script made it count groups as its own that it had handed over. */
-  boolean miscounted;
+  public boolean miscounted;
 
   Heartbeat3ResourceState(
       Heartbeat3Node node, Policy policy, Heartbeat3PeerState peer, Heartbeat3Host host) {

@@ -20,7 +20,7 @@ import java.util.function.Consumer;
  * Holdings are announced before scripts have run, only the local and foreign resource sets exist,
  * and each step waits for its reply.
  */
-final class Heartbeat3Resources extends Heartbeat3ResourceState {
+public final class Heartbeat3Resources extends Heartbeat3ResourceState {
   private final TreeSet<GroupName> startedAfterRelease = new TreeSet<>();
 
   Heartbeat3Resources(
@@ -409,20 +409,20 @@ final class Heartbeat3Resources extends Heartbeat3ResourceState {
   }
 
   /** Whether it awaits a reply from an earlier peer generation, as two Heartbeat 3 nodes would. */
-  boolean awaitsEarlierGeneration() {
+  public boolean awaitsEarlierGeneration() {
     return standby != StandbyState.NOT && !standbyWith.equals(peer.generation);
   }
 
   /** Whether this daemon ran a queued start of the group after it had given the group up. */
-  boolean hasStartedAfterRelease(GroupName group) {
+  public boolean hasStartedAfterRelease(GroupName group) {
     return startedAfterRelease.contains(group);
   }
 
-  boolean holds(Group group) {
+  public boolean holds(Group group) {
     return groups(mine).contains(group);
   }
 
-  List<Group> failedGroups() {
+  public List<Group> failedGroups() {
     return policy.groups().stream().filter(g -> jobs.failed().contains(g.name())).toList();
   }
 }

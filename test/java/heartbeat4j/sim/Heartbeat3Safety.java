@@ -13,7 +13,7 @@ import heartbeat4j.protocol.model.resource.GroupName;
  * Checks that what heartbeat4j reports to a Heartbeat 3 peer is true, because that peer starts
  * groups on the strength of it, and that the peer logs no errors in a run without faults.
  */
-final class Heartbeat3Safety {
+public final class Heartbeat3Safety {
   private final World world;
   private Generation lastGeneration = Generation.UNKNOWN;
   private long lastNumber;
@@ -24,7 +24,7 @@ final class Heartbeat3Safety {
   }
 
   /** Called when Heartbeat 3 logs an error, which fails a run without faults. */
-  void onErrorLogged(Machine machine, Heartbeat3Error error) {
+  public void onErrorLogged(Machine machine, Heartbeat3Error error) {
     require(
         !world.faults().isHarmless() || isExcused(machine, error),
         "%s logs the error %s at %s s",
@@ -49,7 +49,7 @@ final class Heartbeat3Safety {
   }
 
   /** Records that Heartbeat 3 has declared its peer dead. */
-  void onPeerDeclaredDead() {
+  public void onPeerDeclaredDead() {
     declaredDeadAt = world.now();
   }
 
@@ -57,7 +57,7 @@ final class Heartbeat3Safety {
     return declaredDeadAt;
   }
 
-  void onPacketSent(Machine machine, byte[] packet) {
+  public void onPacketSent(Machine machine, byte[] packet) {
     if (!world.clusterSetup().hasHeartbeat3()) {
       return;
     }
@@ -123,7 +123,7 @@ final class Heartbeat3Safety {
   }
 
   /** See {@link Heartbeat3Resources#hasStartedAfterRelease}. */
-  static boolean hasStartedAfterRelease(Machine machine, GroupName group) {
+  public static boolean hasStartedAfterRelease(Machine machine, GroupName group) {
     return machine.program().orElse(null) instanceof Heartbeat3Node heartbeat
         && heartbeat.resources().hasStartedAfterRelease(group);
   }

@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /** The packet layer of the simulated Heartbeat 3: numbering, signing, history and decoding. */
-final class Heartbeat3Transport {
+public final class Heartbeat3Transport {
   private static final int HISTORY = 500;
   private static final long REPEAT_PAUSE = 240 * Time.MILLISECOND;
 
@@ -42,7 +42,7 @@ final class Heartbeat3Transport {
     return open(setup, packet);
   }
 
-  static Optional<Message> open(EngineConfig setup, byte[] packet) {
+  public static Optional<Message> open(EngineConfig setup, byte[] packet) {
     if (!(Envelope.open(packet) instanceof Envelope.Opened opened)) {
       return Optional.empty();
     }

@@ -12,7 +12,7 @@ import java.util.function.UnaryOperator;
  * Injects reloads, slow and failing scripts, VM pauses, lasting one-way cuts, dropped fragments and
  * a missing watchdog, each in some of the runs.
  */
-final class HostChaos {
+public final class HostChaos {
   /** The smallest MTU of IPv6. */
   private static final int MTU = 1280;
 
@@ -27,7 +27,7 @@ final class HostChaos {
   private final List<Machine> outdated = new ArrayList<>();
   private boolean healed;
 
-  HostChaos(World world, long seed, ServiceChaos services) {
+  public HostChaos(World world, long seed, ServiceChaos services) {
     this.services = services;
     this.world = world;
     this.random = new Random(seed * 0x9E3779B97F4A7C15L + 21);
@@ -35,7 +35,7 @@ final class HostChaos {
     this.editor = new Haresources(random, world.clusterSetup());
   }
 
-  void begin() {
+  public void begin() {
     scheduleFault(3, 3, this::reloadOne);
     scheduleFault(2, 3, this::slowScript);
     scheduleFault(3, 6, this::failStopAndStatus);
@@ -69,7 +69,7 @@ final class HostChaos {
     }
   }
 
-  void heal() {
+  public void heal() {
     healed = true;
     world.machines().forEach(Machine::thaw);
     world.machines().forEach(machine -> machine.watchdog().setBroken(false));
@@ -83,7 +83,7 @@ final class HostChaos {
   }
 
   /** Shared, so that no two edits add the same resource. */
-  Haresources editor() {
+  public Haresources editor() {
     return editor;
   }
 

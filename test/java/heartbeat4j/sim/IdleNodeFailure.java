@@ -13,11 +13,11 @@ import java.util.function.Consumer;
  * Checks that no group is affected when a node that runs nothing loses power and comes back. Runs
  * after healing, in some clusters of more than two nodes.
  */
-final class IdleNodeFailure {
+public final class IdleNodeFailure {
   private final World world;
   private final boolean enabled;
 
-  IdleNodeFailure(World world, long seed) {
+  public IdleNodeFailure(World world, long seed) {
     this.world = world;
     this.enabled = ClusterSetup.isMultiNodeSeedWithPings(seed);
   }
@@ -27,7 +27,7 @@ final class IdleNodeFailure {
    *
    * @param start starts the daemon of a machine
    */
-  void verify(Consumer<Machine> start) {
+  public void verify(Consumer<Machine> start) {
     if (enabled) {
       awaitFailuresForgotten();
     }
@@ -47,7 +47,7 @@ final class IdleNodeFailure {
   }
 
   /** Waits until failed stops and starts expire, which causes a failback whatever else happens. */
-  void awaitFailuresForgotten() {
+  public void awaitFailuresForgotten() {
     if (world.machines().stream().anyMatch(it -> it.scripts().awaitsStopRetry())) {
       world.scheduler().runUntil(world.now() + SimulatedScripts.stopRetryNanos(world));
       runForDeadtimes(3);
@@ -59,7 +59,7 @@ final class IdleNodeFailure {
   }
 
   /** How many groups that machine still refuses because they did not start there. */
-  static long failedStarts(Machine machine) {
+  public static long failedStarts(Machine machine) {
     return machine.status().stream()
         .flatMap(status -> status.groups().stream())
         .flatMap(group -> group.ownership().stream())

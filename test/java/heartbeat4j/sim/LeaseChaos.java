@@ -7,13 +7,13 @@ import java.util.Random;
  * Chooses the address lease of a run, and sometimes removes a virtual IP as an operator might. Uses
  * its own random generator, so that the other faults of a seed are unaffected.
  */
-final class LeaseChaos {
+public final class LeaseChaos {
   private final World world;
   private final Random random;
   private final boolean removes;
   private boolean healed;
 
-  LeaseChaos(World world, long seed) {
+  public LeaseChaos(World world, long seed) {
     this.world = world;
     this.random = new Random(seed * 0x9E3779B97F4A7C15L + 3);
     world.setLease(drawLease());
@@ -33,7 +33,7 @@ final class LeaseChaos {
         : new AddressLease.Fixed(least + random.nextInt(6));
   }
 
-  void begin() {
+  public void begin() {
     if (removes) {
       scheduleRemoval();
     }
@@ -54,7 +54,7 @@ final class LeaseChaos {
     }
   }
 
-  void heal() {
+  public void heal() {
     healed = true;
   }
 }

@@ -35,7 +35,7 @@ import java.util.stream.Stream;
  * One host: a clock with its own offset and rate, a disk that keeps the generation, scripts, and at
  * most one daemon, which can be paused, crash and start again.
  */
-final class Machine {
+public final class Machine {
   private static final long NOT_STALLED = Long.MAX_VALUE;
 
   private final World world;
@@ -73,9 +73,9 @@ final class Machine {
   private Optional<Keyring> keyring = Optional.empty();
   private MemberState members = MemberState.NONE;
   private final Map<GroupName, Group> marks = new TreeMap<>();
-  final TreeSet<Long> openRequests = new TreeSet<>();
+  public final TreeSet<Long> openRequests = new TreeSet<>();
 
-  StepObserver stepObserver = (_, _, _, _) -> {};
+  public StepObserver stepObserver = (_, _, _, _) -> {};
 
   Machine(World world, int index, NodeName name, Faults faults, Random random) {
     this.world = world;
@@ -97,43 +97,43 @@ final class Machine {
     return world.sabotage() == Sabotage.OWNER_IGNORES_LOST_MAJORITY && index == 0 ? 0.4 : 1;
   }
 
-  int index() {
+  public int index() {
     return index;
   }
 
-  NodeName name() {
+  public NodeName name() {
     return name;
   }
 
-  SimulatedWatchdog watchdog() {
+  public SimulatedWatchdog watchdog() {
     return watchdog;
   }
 
-  SimulatedScripts scripts() {
+  public SimulatedScripts scripts() {
     return scripts;
   }
 
-  AdminDisk admin() {
+  public AdminDisk admin() {
     return admin;
   }
 
-  StopOrderCheck stopOrder() {
+  public StopOrderCheck stopOrder() {
     return stopOrder;
   }
 
-  StateDirectories directories() {
+  public StateDirectories directories() {
     return directories;
   }
 
-  SimulatedLeases leases() {
+  public SimulatedLeases leases() {
     return leases;
   }
 
-  Moment moment() {
+  public Moment moment() {
     return new Moment(clockOffset + (long) ((runningTime() - clockStoppedNanos) * clockRate));
   }
 
-  long worldTime(Moment moment) {
+  public long worldTime(Moment moment) {
     double since = (moment.nanos() - clockOffset) / clockRate;
     return (long) Math.ceil(since) + 1 + clockStoppedNanos + frozenNanos;
   }
@@ -160,7 +160,7 @@ final class Machine {
   }
 
   /** The lines of this machine's haresources. */
-  List<Group> groups() {
+  public List<Group> groups() {
     return groups;
   }
 
@@ -177,38 +177,38 @@ final class Machine {
         .orElseGet(lines::getFirst);
   }
 
-  boolean daemonRuns() {
+  public boolean daemonRuns() {
     return daemon.isPresent();
   }
 
   /** When the machine's current or most recent suspend began. */
-  long suspendedAt() {
+  public long suspendedAt() {
     return suspendedSince;
   }
 
-  boolean isResponsive() {
+  public boolean isResponsive() {
     return daemon.isPresent() && !isSuspended() && !daemon.get().isPaused();
   }
 
-  long processId() {
+  public long processId() {
     return daemon.map(d -> d.processId()).orElse(0L);
   }
 
-  Optional<Status> status() {
+  public Optional<Status> status() {
     return daemon.flatMap(SimulatedProcess::status);
   }
 
-  Optional<NodeProgram.View> view() {
+  public Optional<NodeProgram.View> view() {
     return daemon.map(d -> d.program().view(moment()));
   }
 
-  Optional<NodeProgram> program() {
+  public Optional<NodeProgram> program() {
     return daemon.map(SimulatedProcess::program);
   }
 
   // ---- faults ----
 
-  void start() {
+  public void start() {
     if (daemon.isEmpty() && !directories.isWritable()) {
       world.trace(name, "does not start: it cannot store its generation");
     } else if (daemon.isEmpty() && !isSuspended()) {
@@ -231,7 +231,7 @@ final class Machine {
   }
 
   /** When the daemon was last started. */
-  long startedAt() {
+  public long startedAt() {
     return startedAt;
   }
 
@@ -257,13 +257,13 @@ final class Machine {
     return itsLocal ? holdings.includesLocal() : holdings.includesForeign();
   }
 
-  void crashDaemon() {
+  public void crashDaemon() {
     daemon.ifPresent(SimulatedProcess::kill);
     onDaemonGone();
     world.fences().ifPresent(fences -> fences.onRequesterGone(this));
   }
 
-  void powerCut() {
+  public void powerCut() {
     watchdog.stop();
     crashDaemon();
     thaw();
@@ -281,14 +281,14 @@ final class Machine {
    * Deletes the generation file, so that the next generation derives from the wall clock. Skipped
    * if that would be lower, after more than one start per second: peers would rightly reject it.
    */
-  void loseGeneration() {
+  public void loseGeneration() {
     if (storedGeneration <= world.wallSeconds()) {
       storedGeneration = 0;
     }
   }
 
   /** Restores the generation from a backup taken that many daemon starts ago. */
-  void restoreBackup(int starts) {
+  public void restoreBackup(int starts) {
     storedGeneration -= starts;
   }
 
@@ -296,7 +296,7 @@ final class Machine {
     storedGeneration = Math.max(storedGeneration, floor.number());
   }
 
-  void pause() {
+  public void pause() {
     beginStall();
     daemon.ifPresent(SimulatedProcess::pause);
     recordDaemonState();
@@ -308,12 +308,12 @@ final class Machine {
     }
   }
 
-  void resume() {
+  public void resume() {
     daemon.ifPresent(SimulatedProcess::resume);
     recordDaemonState();
   }
 
-  void suspend() {
+  public void suspend() {
     watchdog.suspend();
     beginStall();
     suspendedSince = suspended ? suspendedSince : world.now();
@@ -321,7 +321,7 @@ final class Machine {
     recordDaemonState();
   }
 
-  void wakeUp() {
+  public void wakeUp() {
     if (suspended) {
       suspended = false;
       watchdog.wakeUp();
@@ -336,7 +336,7 @@ final class Machine {
   /**
    * Pauses the virtual machine: its clocks, scripts and leases stop, and packets to it are lost.
    */
-  void freeze() {
+  public void freeze() {
     if (!isSuspended()) {
       beginStall();
       frozen = true;
@@ -345,7 +345,7 @@ final class Machine {
     }
   }
 
-  void thaw() {
+  public void thaw() {
     if (!frozen) {
       return;
     }
@@ -359,7 +359,7 @@ final class Machine {
     recordDaemonState();
   }
 
-  boolean isFrozen() {
+  public boolean isFrozen() {
     return frozen;
   }
 
@@ -392,7 +392,7 @@ final class Machine {
     }
   }
 
-  void submitCommand(Event.OperatorCommand command) {
+  public void submitCommand(Event.OperatorCommand command) {
     daemon.ifPresent(
         d -> {
           long number = ++requests;
@@ -401,7 +401,7 @@ final class Machine {
         });
   }
 
-  void restart(int seconds) {
+  public void restart(int seconds) {
     if (!directories.isWritable()) {
       world.trace(name, "reply false the state directory is not writable");
       return;
@@ -415,7 +415,7 @@ final class Machine {
   }
 
   /** Kills the command that has requested the last restart. */
-  void withdrawRestart() {
+  public void withdrawRestart() {
     input(engine -> engine.withdrawRestart(moment(), lastRestart));
   }
 
@@ -425,7 +425,7 @@ final class Machine {
    * @param requestedAt the beginning of that wait
    * @return the reason for a refusal
    */
-  Optional<String> requestReload(List<Group> changed, Moment requestedAt) {
+  public Optional<String> requestReload(List<Group> changed, Moment requestedAt) {
     List<Group> previous = groups;
     groups = List.copyOf(changed);
     Policy policy = world.engineConfig(index).policy();
@@ -443,7 +443,7 @@ final class Machine {
    * Replaces this machine's haresources; a running daemon reloads it. It cannot refuse, because
    * safety must not depend on that.
    */
-  void reload(List<Group> changed) {
+  public void reload(List<Group> changed) {
     groups = List.copyOf(changed);
     stopOrder.onFileWritten(groups);
     world.setGroups(groups);
@@ -452,17 +452,17 @@ final class Machine {
   }
 
   /** This machine's own ha.cf, if it does not use that of the whole simulated cluster. */
-  Optional<ClusterFile> file() {
+  public Optional<ClusterFile> file() {
     return file;
   }
 
   /** The own ha.cf that the daemon has read last. */
-  Optional<ClusterFile> loadedFile() {
+  public Optional<ClusterFile> loadedFile() {
     return loadedFile;
   }
 
   /** Edits the files; the daemon reads them at its next start or {@link #reloadFiles}. */
-  void edit(ClusterFile changed, List<Group> lines) {
+  public void edit(ClusterFile changed, List<Group> lines) {
     file = Optional.of(changed);
     groups = changed.adapt(lines);
     stopOrder.onFileWritten(groups);
@@ -475,17 +475,17 @@ final class Machine {
   }
 
   /** Replaces authkeys; a running daemon reloads it with its other files. */
-  void reloadKeys(Keyring changed) {
+  public void reloadKeys(Keyring changed) {
     keyring = Optional.of(changed);
     reloadFiles();
   }
 
   /** Disables the daemon for good. */
-  void removeFile() {
+  public void removeFile() {
     file = Optional.empty();
   }
 
-  void reloadFiles() {
+  public void reloadFiles() {
     input(this::reloadFiles);
   }
 
@@ -508,17 +508,17 @@ final class Machine {
   }
 
   /** The packets with a wrong signature that the running daemon has received. */
-  int badSignatureCount() {
+  public int badSignatureCount() {
     return daemon.map(SimulatedProcess::badSignatureCount).orElse(0);
   }
 
   /** The file members, which survives a power cut. */
-  MemberState members() {
+  public MemberState members() {
     return members;
   }
 
   /** As {@link #members}, including a write that the running daemon has yet to repeat. */
-  MemberState lastStoredMembers() {
+  public MemberState lastStoredMembers() {
     return daemon.map(SimulatedProcess::storedMembers).orElse(members);
   }
 
@@ -529,11 +529,11 @@ final class Machine {
         .isPresent();
   }
 
-  void storeMembers(MemberState state) {
+  public void storeMembers(MemberState state) {
     members = state;
   }
 
-  void shutdown() {
+  public void shutdown() {
     daemon.ifPresent(
         d ->
             d.input(
@@ -543,18 +543,18 @@ final class Machine {
                 }));
   }
 
-  void input(Consumer<Engine> event) {
+  public void input(Consumer<Engine> event) {
     daemon.ifPresent(d -> d.input(() -> d.engine().ifPresent(event)));
   }
 
   // ---- for its process ----
 
   /** Whether the machine executes nothing, because it is suspended or frozen. */
-  boolean isSuspended() {
+  public boolean isSuspended() {
     return suspended || frozen;
   }
 
-  Map<GroupName, Group> marks() {
+  public Map<GroupName, Group> marks() {
     return marks;
   }
 
@@ -566,7 +566,7 @@ final class Machine {
   }
 
   /** When the daemon's current generation began. */
-  long generationStartedAt() {
+  public long generationStartedAt() {
     return generationStartedAt;
   }
 
@@ -574,13 +574,13 @@ final class Machine {
    * When one vote timeout has passed since the current generation began, and an announced restart
    * is over, by this machine's clock.
    */
-  long startupGraceEnd() {
+  public long startupGraceEnd() {
     Duration voteTimeout = Duration.ofNanos(MajoritySafety.voteTimeout(world.timing()));
     return worldTime(Moment.later(generationBeganAt.plus(voteTimeout), announcedRestartEnd));
   }
 
   /** When initdead has passed since the current generation began, by this machine's clock. */
-  long initdeadEnd() {
+  public long initdeadEnd() {
     return worldTime(generationBeganAt.plus(world.timing().initdead()));
   }
 
@@ -603,7 +603,7 @@ final class Machine {
     world.onDaemonExited(this);
   }
 
-  void whenExitedForRestart(Consumer<Moment> listener) {
+  public void whenExitedForRestart(Consumer<Moment> listener) {
     whenExitedForRestart = listener;
   }
 

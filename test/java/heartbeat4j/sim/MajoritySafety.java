@@ -12,7 +12,7 @@ import java.util.function.ToLongBiFunction;
  * Checks that, with more than two nodes, only a node that receives heartbeats from a majority
  * starts or keeps a group, and that a witness starts nothing.
  */
-final class MajoritySafety {
+public final class MajoritySafety {
   /** The fraction of the vote timeout after which an owner without a majority must be stopping. */
   private static final double STOPS_EARLIER = 0.5;
 
@@ -127,7 +127,7 @@ final class MajoritySafety {
   }
 
   /** How long an owner must be silent before votes for it expire; at least eight keepalives. */
-  static long voteTimeout(Timing timing) {
+  public static long voteTimeout(Timing timing) {
     return Math.max(timing.deadtime().toNanos(), BEATS_MIN * timing.keepalive().toNanos());
   }
 

@@ -24,30 +24,30 @@ import java.util.Optional;
  * also lists what is not checked. The model's variables come from the messages and results that a
  * daemon has received, never from its own state.
  */
-final class ModelConformance {
+public final class ModelConformance {
   private final World world;
   private final Map<NodeName, Daemon> daemons = new LinkedHashMap<>();
   private final Map<ModelStep, Long> checked = new EnumMap<>(ModelStep.class);
   private final SabotagedTrace trace;
   private Optional<String> sabotageViolation = Optional.empty();
 
-  ModelConformance(World world) {
+  public ModelConformance(World world) {
     this.world = world;
     this.trace = new SabotagedTrace(world);
   }
 
   /** The first step of a sabotaged run that the model has rejected. */
-  Optional<String> sabotageViolation() {
+  public Optional<String> sabotageViolation() {
     return sabotageViolation;
   }
 
   /** How many steps of each kind have been checked. */
-  Map<ModelStep, Long> checked() {
+  public Map<ModelStep, Long> checked() {
     return checked;
   }
 
   /** A new daemon begins its first generation. */
-  void onDaemonStarted(Machine machine, Generation generation) {
+  public void onDaemonStarted(Machine machine, Generation generation) {
     Daemon daemon = daemons.computeIfAbsent(machine.name(), _ -> new Daemon(machine));
     daemon.begin(
         world.engineConfig(machine.index()).policy(),
@@ -56,14 +56,14 @@ final class ModelConformance {
   }
 
   /** A running daemon rejoins, or reloads an ha.cf with other nodes. */
-  void onGenerationChanged(Machine machine, Generation generation) {
+  public void onGenerationChanged(Machine machine, Generation generation) {
     Daemon daemon = daemons.get(machine.name());
     Policy policy =
         daemon.rejoins ? daemon.node.policy() : world.engineConfig(machine.index()).policy();
     daemon.begin(policy, generation, !daemon.rejoins);
   }
 
-  void checkStep(
+  public void checkStep(
       Machine machine, Moment now, Event input, List<StateChange> changes, List<Action> actions) {
     if (sabotageViolation.isPresent()) {
       return;

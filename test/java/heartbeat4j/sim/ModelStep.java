@@ -1,7 +1,7 @@
 package heartbeat4j.sim;
 
 /** The kinds of protocol steps whose preconditions {@link ModelConformance} checks. */
-enum ModelStep {
+public enum ModelStep {
   /** Rule 1: the node that had the vote has reported that it neither runs nor requests. */
   VOTE_FREED_BY_REPORT,
   /** Rules 1 and 5: the generation that had the vote is confirmed off or has shut down. */

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Random;
 
 /** Generates the setup and the groups of clusters with more than two machines. */
-final class MultiNodeSetups {
+public final class MultiNodeSetups {
   private static final String[][] GROUPS = {
     {"192.0.2.10", "web", "log"}, {"mail"}, {"floatip::a"}, {"db", "192.0.2.11"}, {"dns"}
   };
@@ -25,7 +25,7 @@ final class MultiNodeSetups {
   }
 
   /** Preferred nodes differ, so that a death spreads the groups. */
-  static List<Group> groups(Random random, ClusterSetup clusterSetup) {
+  public static List<Group> groups(Random random, ClusterSetup clusterSetup) {
     List<Group> groups = new ArrayList<>();
     int owners = clusterSetup.size() - clusterSetup.witnesses();
     List<NodeName> names = clusterSetup.names().subList(0, owners);

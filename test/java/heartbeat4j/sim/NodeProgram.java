@@ -11,7 +11,7 @@ import heartbeat4j.protocol.model.step.RequestId;
 import java.util.Optional;
 
 /** The cluster software on a simulated machine: heartbeat4j, a Heartbeat 3.0.6 model, or a stub. */
-interface NodeProgram {
+public interface NodeProgram {
   /** The installed program: OURS is heartbeat4j, C is Heartbeat 3, PUPPET is a passive stub. */
   enum Kind {
     OURS,

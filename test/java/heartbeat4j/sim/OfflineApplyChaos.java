@@ -11,9 +11,9 @@ import java.util.Random;
  * off misses these changes, and returns with its old haresources. It gets the newest file only from
  * a later command, at the latest after the healing.
  */
-final class OfflineApplyChaos {
+public final class OfflineApplyChaos {
   /** The offset within each range of seeds; the runs of the fixed seeds below it are kept. */
-  static final long SEEDS_FROM = 1_000_000_000;
+  public static final long SEEDS_FROM = 1_000_000_000;
 
   private final World world;
   private final Chaos chaos;
@@ -25,7 +25,8 @@ final class OfflineApplyChaos {
   /** Set by a change and cleared by its undo, of which there is only one. */
   private Optional<List<Group>> previous = Optional.empty();
 
-  OfflineApplyChaos(World world, long seed, Chaos chaos, HostChaos reloads, ServiceChaos services) {
+  public OfflineApplyChaos(
+      World world, long seed, Chaos chaos, HostChaos reloads, ServiceChaos services) {
     this.world = world;
     this.chaos = chaos;
     this.reloads = reloads;
@@ -34,11 +35,11 @@ final class OfflineApplyChaos {
     editor = reloads.editor();
   }
 
-  static boolean appliesTo(long seed) {
+  public static boolean appliesTo(long seed) {
     return seed >= Topology.SEEDS_FROM && seed % Topology.SEEDS_FROM >= SEEDS_FROM;
   }
 
-  void begin() {
+  public void begin() {
     world.verifier().outdatedNodes().setEnabled(false);
     if (random.nextBoolean()) {
       world
@@ -48,7 +49,7 @@ final class OfflineApplyChaos {
   }
 
   /** Call after the last edit has reached all machines. */
-  void heal() {
+  public void heal() {
     world.machines().forEach(world.changes()::recordNewestChange);
   }
 

@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.Random;
 
 /** A permanent one-way link failure, and the liveness bound that holds under it. */
-final class OneWayFailure {
+public final class OneWayFailure {
   private OneWayFailure() {}
 
   /** One node stops receiving or stops being received, on the path to one peer or to all. */
-  static void cut(World world, Random random) {
+  public static void cut(World world, Random random) {
     Machine victim = world.machines().get(random.nextInt(world.machines().size()));
     List<Machine> others = world.others(victim);
     boolean inbound = random.nextBoolean();
@@ -23,12 +23,12 @@ final class OneWayFailure {
   }
 
   /** Runs for twice the bound, and fails if a group is down for longer than the bound in total. */
-  static void requireService(World world) {
+  public static void requireService(World world) {
     requireService(world, "under a one-way cut");
   }
 
   /** The same after another event, which the message of a failure names. */
-  static void requireService(World world, String circumstance) {
+  public static void requireService(World world, String circumstance) {
     long bound = bound(world);
     long step = world.timing().keepalive().toNanos();
     long[] down = new long[world.groups().size()];

@@ -5,7 +5,7 @@ import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.model.resource.Verb;
 
 /** Something that a node does to a resource or to a peer. */
-sealed interface Operation {
+public sealed interface Operation {
   /** A start or stop script has succeeded. */
   record Script(NodeName node, Verb verb, Resource resource) implements Operation {}
 

@@ -12,7 +12,7 @@ import java.util.TreeMap;
  * starts a removed resource or an old volume, after it has received a heartbeat from a machine that
  * has the change. A resource that it ran at that time may start again.
  */
-final class OutdatedNodeCheck {
+public final class OutdatedNodeCheck {
   private final World world;
 
   /** For each machine that has been told about a change that it lacks, what it ran then. */
@@ -27,7 +27,7 @@ final class OutdatedNodeCheck {
     this.world = world;
   }
 
-  void setEnabled(boolean on) {
+  public void setEnabled(boolean on) {
     enabled = on;
     informed.clear();
   }

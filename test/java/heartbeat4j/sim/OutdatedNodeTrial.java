@@ -18,7 +18,7 @@ import java.util.function.Consumer;
  * moved, daemons restart and an owner shuts down. {@link RecoveryCheck} limits each outage, and
  * {@link OutdatedNodeCheck} what the node starts.
  */
-final class OutdatedNodeTrial {
+public final class OutdatedNodeTrial {
   private final World world;
   private final Chaos chaos;
   private final RecoveryCheck recovery;
@@ -30,7 +30,7 @@ final class OutdatedNodeTrial {
   private final List<Machine> current;
 
   /** The bound is the longest time that the cluster may take to settle. */
-  OutdatedNodeTrial(
+  public OutdatedNodeTrial(
       World world,
       long seed,
       Chaos chaos,
@@ -54,7 +54,7 @@ final class OutdatedNodeTrial {
   }
 
   /** Runs in every second seed; {@code awaitLiveness} waits until these machines run everything. */
-  void run(Consumer<List<Machine>> awaitLiveness) {
+  public void run(Consumer<List<Machine>> awaitLiveness) {
     if (random.nextBoolean()
         || world.mayUseHeartbeat3Protocol()
         || current.stream().allMatch(it -> world.clusterSetup().isWitness(it.index()))) {

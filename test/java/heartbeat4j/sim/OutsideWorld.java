@@ -19,7 +19,7 @@ import java.util.TreeSet;
  * group, and a cloud address follows its last start. Both must lead to the owner once the cluster
  * has settled.
  */
-final class OutsideWorld {
+public final class OutsideWorld {
   /** The machine that a route leads to, and the start time of the daemon that set it. */
   private record Route(Machine machine, long daemonStartedAt) {}
 
@@ -30,7 +30,7 @@ final class OutsideWorld {
   /** The addresses whose status a machine has checked since their last start anywhere. */
   private final Set<String> found = new TreeSet<>();
 
-  OutsideWorld(World world) {
+  public OutsideWorld(World world) {
     this.world = world;
   }
 
@@ -67,7 +67,7 @@ final class OutsideWorld {
   }
 
   /** Describes a route or address that does not lead to the machine that runs its group. */
-  Optional<String> findMisdirected() {
+  public Optional<String> findMisdirected() {
     for (Group group : world.groups()) {
       for (Machine owner : world.machines()) {
         if (owner.scripts().runsAll(group.name()) && !leadsTo(owner, group)) {
@@ -99,7 +99,7 @@ final class OutsideWorld {
     return group.resources().stream().filter(OutsideWorld::isCloudAddress).toList();
   }
 
-  String describe(Group group) {
+  public String describe(Group group) {
     List<String> parts = new ArrayList<>();
     Optional<Machine> routed = Optional.ofNullable(routes.get(group.name())).map(Route::machine);
     parts.add("the route of %s leads to %s".formatted(group.name(), nameOf(routed)));

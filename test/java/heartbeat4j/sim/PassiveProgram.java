@@ -10,7 +10,7 @@ import heartbeat4j.protocol.model.step.RequestId;
 import java.util.Optional;
 
 /** A daemon that does nothing, so that a test of the verifier can script all its actions. */
-record PassiveProgram() implements NodeProgram {
+public record PassiveProgram() implements NodeProgram {
   @Override
   public void packetArrived(Moment now, byte[] packet, LinkName link, String sender) {}
 

@@ -6,14 +6,14 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** A disk that all simulated hosts share. Only the hosts know that its names are one device. */
-record PhysicalDisk(String name) {
+public record PhysicalDisk(String name) {
   /** The disk of the generated files. */
   static final PhysicalDisk SHARED = new PhysicalDisk("/dev/sdb");
 
   private static final String MOUNT_UNIT = "data.mount";
 
   /** The ways to mount {@link #SHARED} on /data. */
-  static final List<Resource> SHARED_MOUNTS =
+  public static final List<Resource> SHARED_MOUNTS =
       Stream.of(
               "Filesystem::/dev/sdb::/data",
               "Filesystem::UUID=5db0::/data",
@@ -23,7 +23,7 @@ record PhysicalDisk(String name) {
           .toList();
 
   /** The disk that the resource mounts, whatever its mount point and options. */
-  static Optional<PhysicalDisk> mountedBy(Resource resource) {
+  public static Optional<PhysicalDisk> mountedBy(Resource resource) {
     return deviceName(resource)
         .map(
             name ->

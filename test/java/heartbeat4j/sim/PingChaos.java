@@ -10,12 +10,12 @@ import java.util.Random;
  * Makes ping nodes unreachable from single machines, in the seeds that have them. After healing,
  * verifies that groups follow connectivity in a pair, and stay in place in a larger cluster.
  */
-final class PingChaos {
+public final class PingChaos {
   private final World world;
   private final Random random;
   private boolean healed;
 
-  PingChaos(World world, long seed) {
+  public PingChaos(World world, long seed) {
     this.world = world;
     this.random = new Random(seed * 31 + 5);
     if (ClusterSetup.hasPingNodes(seed)) {
@@ -32,7 +32,7 @@ final class PingChaos {
   }
 
   /** The mean time between two faults; 0 means never. */
-  long mean() {
+  public long mean() {
     return isEnabled() ? deadtime() * (1 + random.nextInt(8)) : 0;
   }
 
@@ -40,7 +40,7 @@ final class PingChaos {
     return world.timing().deadtime().toNanos();
   }
 
-  void unplug() {
+  public void unplug() {
     NodeName node = world.pings().names().get(random.nextInt(world.pings().names().size()));
     Machine machine = world.machines().get(random.nextInt(world.machines().size()));
     world.pings().unplug(machine, node);
@@ -55,20 +55,20 @@ final class PingChaos {
             });
   }
 
-  void heal() {
+  public void heal() {
     healed = true;
     world.pings().heal();
   }
 
   /** Waits until ping nodes have replied, counts are compared, and resulting moves have begun. */
-  void awaitPingComparison() {
+  public void awaitPingComparison() {
     if (isEnabled()) {
       world.scheduler().runUntil(world.now() + deadtime() * 2 + 20 * Time.SECOND);
     }
   }
 
   /** One machine loses its ping nodes, then the other too, then both have them again. */
-  void verifyPlacement(Runnable awaitLiveness, long bound) {
+  public void verifyPlacement(Runnable awaitLiveness, long bound) {
     if (!isEnabled() || world.failback() == Failback.LEGACY) {
       return;
     }

@@ -11,14 +11,14 @@ import java.util.Random;
  * Checks an operator's move in a healed cluster of more than two nodes: the group must go to the
  * target, stay for the requested time, and then fail back.
  */
-final class PlannedMove {
+public final class PlannedMove {
   private static final int STAY_SECONDS_MIN = 30;
 
   private final World world;
   private final Random random;
   private final boolean enabled;
 
-  PlannedMove(World world, long seed) {
+  public PlannedMove(World world, long seed) {
     this.world = world;
     this.random = new Random(seed * 31 + 11);
     this.enabled = ClusterSetup.isMultiNodeSeedWithPings(seed);
@@ -29,7 +29,7 @@ final class PlannedMove {
    *
    * @param bound the time allowed for each move, in nanoseconds
    */
-  void verify(long bound) {
+  public void verify(long bound) {
     if (!enabled) {
       return;
     }

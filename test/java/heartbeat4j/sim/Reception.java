@@ -4,7 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /** Records which heartbeats have reached which daemon. */
-final class Reception {
+public final class Reception {
   private static final long NEVER = Long.MIN_VALUE / 4;
 
   /** A heartbeat that arrives later than this is taken to be a retransmission. */
@@ -91,7 +91,7 @@ final class Reception {
     }
   }
 
-  void onFenced(Machine machine) {
+  public void onFenced(Machine machine) {
     fencedAt.put(machine.index(), world.now());
   }
 
@@ -99,7 +99,7 @@ final class Reception {
    * Whether the victim was fenced, and no later heartbeat of it has reached the observer or a node
    * that the observer receives. The observer then cannot know that the victim has booted again.
    */
-  boolean isSilentSinceFenced(Machine observer, Machine victim) {
+  public boolean isSilentSinceFenced(Machine observer, Machine victim) {
     Long fenced = fencedAt.get(victim.index());
     return fenced != null
         && world.others(victim).stream()

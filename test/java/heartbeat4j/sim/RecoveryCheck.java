@@ -12,7 +12,7 @@ import java.util.TreeMap;
  * lasts longer than the bound of its row. Time that passes in one of the {@link DocumentedWaits}
  * does not count.
  */
-final class RecoveryCheck {
+public final class RecoveryCheck {
   private final World world;
   private final DocumentedWaits waits;
 
@@ -25,7 +25,7 @@ final class RecoveryCheck {
   private List<Machine> present = List.of();
   private boolean sampling;
 
-  RecoveryCheck(World world, RestartChaos restarts) {
+  public RecoveryCheck(World world, RestartChaos restarts) {
     this.world = world;
     this.waits = new DocumentedWaits(world, restarts);
   }
@@ -34,7 +34,7 @@ final class RecoveryCheck {
    * Three vote timeouts, plus a configured address lease, plus the takeover wait. Fencing is not
    * included.
    */
-  static long boundWithoutFencing(World world) {
+  public static long boundWithoutFencing(World world) {
     long takeoverWait = WatchdogTiming.of(world.timing()).takeoverWait().toNanos();
     return 3 * MajoritySafety.voteTimeout(world.timing())
         + world.fixedLeaseSeconds().orElse(0) * Time.SECOND
@@ -42,7 +42,7 @@ final class RecoveryCheck {
   }
 
   /** From now on these machines reach each other and must run every group. */
-  void expectServiceFrom(List<Machine> machines) {
+  public void expectServiceFrom(List<Machine> machines) {
     present = machines;
     outages.clear();
     // The manual promises nothing for a cluster with an earlier release or Heartbeat 3.
@@ -53,7 +53,7 @@ final class RecoveryCheck {
   }
 
   /** Ends the check, because further faults follow. */
-  void end() {
+  public void end() {
     sampling = false;
   }
 

@@ -23,8 +23,8 @@ import java.util.stream.IntStream;
  * runs under any of its names. The run is played as a {@link Scenario}, so its transcript is a
  * scenario file.
  */
-final class ReloadTrial {
-  static final long SEEDS_FROM = 2_000_000_000_000_000_000L;
+public final class ReloadTrial {
+  public static final long SEEDS_FROM = 2_000_000_000_000_000_000L;
 
   /** Enough lines for heartbeats to use the compact ownership report. */
   private static final int EXTRA_LINES = 8;
@@ -64,7 +64,7 @@ final class ReloadTrial {
     edited = new ArrayList<>(owners.subList(0, 2));
   }
 
-  static Simulation.Report run(
+  public static Simulation.Report run(
       long seed, GroupMoves moves, Sabotage sabotage, Consumer<String> transcript) {
     ReloadTrial trial = new ReloadTrial(seed, sabotage);
     Optional<String> failure = Optional.empty();

@@ -12,7 +12,7 @@ import java.util.TreeMap;
  * Checks that a daemon starts nothing of a group before its required checks have passed, or after
  * one has failed {@code fall} times in a row. Only the results that reached the daemon count.
  */
-final class RequiredCheckSafety {
+public final class RequiredCheckSafety {
   /** The results of one check that one daemon process has received since the first success. */
   private record Results(int failures, long permittedUntil) {}
 
@@ -26,11 +26,11 @@ final class RequiredCheckSafety {
   }
 
   /** Treats the check as required, whatever the daemons are told. */
-  void require(Check check) {
+  public void require(Check check) {
     required.add(check);
   }
 
-  void onResult(Machine machine, Check check, boolean good) {
+  public void onResult(Machine machine, Check check, boolean good) {
     if (good) {
       results.put(key(machine, check), new Results(0, Long.MAX_VALUE));
     } else {

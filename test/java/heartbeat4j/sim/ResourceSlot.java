@@ -10,33 +10,33 @@ import java.util.Optional;
  * A resource at its position in a line of haresources. Instances are ordered by {@link #id}, so a
  * sorted collection holds a resource once, whichever lines name it.
  */
-record ResourceSlot(Group line, int index) implements Comparable<ResourceSlot> {
-  GroupName group() {
+public record ResourceSlot(Group line, int index) implements Comparable<ResourceSlot> {
+  public GroupName group() {
     return line.name();
   }
 
-  Resource resource() {
+  public Resource resource() {
     return line.resources().get(index);
   }
 
   /** Identifies the resource on a host, however it is spelled. */
-  String id() {
+  public String id() {
     return resource().key().what();
   }
 
   /** Whether both mount one physical disk, under whichever names. */
-  boolean hasSameDevice(ResourceSlot other) {
+  public boolean hasSameDevice(ResourceSlot other) {
     Optional<PhysicalDisk> disk = PhysicalDisk.mountedBy(resource());
     return disk.isPresent() && disk.equals(PhysicalDisk.mountedBy(other.resource()));
   }
 
   /** An address that the kernel removes when its lease expires. */
-  boolean isAddress() {
+  public boolean isAddress() {
     return SimulatedLeases.isAddress(line, index);
   }
 
   /** A service that lines of different nodes name, such as nginx, may run on each of them. */
-  boolean runsPerNode(List<Group> file) {
+  public boolean runsPerNode(List<Group> file) {
     return !resource().script().equals("IPaddr")
         && file.stream()
                 .filter(it -> it.resources().contains(resource()))

@@ -14,7 +14,7 @@ import java.util.function.Consumer;
  * crashes at once. Uses its own random generator, so that the other faults of a seed are
  * unaffected.
  */
-final class RestartChaos {
+public final class RestartChaos {
   /** One run in this many has planned restarts. */
   private static final int ONE_IN = 4;
 
@@ -39,7 +39,7 @@ final class RestartChaos {
    *
    * @param starter starts a daemon, unless the machine is to stay off
    */
-  RestartChaos(World world, long seed, Consumer<Machine> starter) {
+  public RestartChaos(World world, long seed, Consumer<Machine> starter) {
     this.world = world;
     this.random = new Random(seed * 0x9E3779B97F4A7C15L + 4);
     this.withdrawals = new Random(~seed * 0x9E3779B97F4A7C15L);
@@ -54,12 +54,12 @@ final class RestartChaos {
   }
 
   /** Whether this run has planned restarts. */
-  boolean isEnabled() {
+  public boolean isEnabled() {
     return enabled;
   }
 
   /** The longest silence that the machine may have announced in a heartbeat sent at that time. */
-  long announcedSilence(Machine machine, long time) {
+  public long announcedSilence(Machine machine, long time) {
     return requests.getOrDefault(machine.index(), List.of()).stream()
         .filter(it -> time < it.at() + ANNOUNCES_FOR + it.length())
         .mapToLong(Request::length)
@@ -67,7 +67,7 @@ final class RestartChaos {
         .orElse(0);
   }
 
-  void begin() {
+  public void begin() {
     if (enabled) {
       scheduleRestart();
     }
@@ -121,7 +121,7 @@ final class RestartChaos {
     }
   }
 
-  void heal() {
+  public void heal() {
     healed = true;
   }
 }

@@ -18,7 +18,7 @@ import java.util.function.Consumer;
  * Checks a planned restart while one node has shut down, was fenced or is dead. Whether it is
  * carried out or refused, no group may stop and no node may be fenced. Runs after healing.
  */
-final class RestartWithAbsentNode {
+public final class RestartWithAbsentNode {
   /** One run in this many has the check. */
   private static final int ONE_IN = 3;
 
@@ -31,7 +31,7 @@ final class RestartWithAbsentNode {
   /** When the absent node lost its power; empty if it has shut down or was fenced. */
   private OptionalLong powerCutAt = OptionalLong.empty();
 
-  RestartWithAbsentNode(World world, long seed, Chaos chaos) {
+  public RestartWithAbsentNode(World world, long seed, Chaos chaos) {
     this.world = world;
     this.chaos = chaos;
     this.random = new Random(seed * 0x9E3779B97F4A7C15L + 74);
@@ -42,7 +42,7 @@ final class RestartWithAbsentNode {
    *
    * @param awaitLiveness waits until these machines run everything
    */
-  void check(Consumer<List<Machine>> awaitLiveness) {
+  public void check(Consumer<List<Machine>> awaitLiveness) {
     Machine absent = any(world.machines());
     List<Machine> present = world.others(absent);
     if (random.nextInt(ONE_IN) != 0) {

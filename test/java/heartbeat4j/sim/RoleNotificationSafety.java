@@ -14,7 +14,7 @@ import java.util.TreeMap;
  * Checks the role notifications sent to operators' scripts: each reports a real change or repeats
  * MASTER, and once the cluster has settled the last one matches what runs.
  */
-final class RoleNotificationSafety {
+public final class RoleNotificationSafety {
   private final World world;
   private final Map<String, Role> lastRoles = new TreeMap<>();
 
@@ -22,7 +22,7 @@ final class RoleNotificationSafety {
     this.world = world;
   }
 
-  void onRoleNotified(Machine machine, Action.NotifyRole notification) {
+  public void onRoleNotified(Machine machine, Action.NotifyRole notification) {
     String key = Acquisitions.key(machine, notification.group());
     if (world.sabotage() == Sabotage.RELEASE_IS_NOT_TOLD && notification.role() == Role.BACKUP) {
       return;
@@ -41,7 +41,7 @@ final class RoleNotificationSafety {
   }
 
   /** After a clean exit, the last notification for each group, if any, must be STOP. */
-  void onDaemonExited(Machine machine) {
+  public void onDaemonExited(Machine machine) {
     for (Group group : machine.groups()) {
       Optional<Role> last = lastRole(machine, group.name());
       require(
@@ -54,7 +54,7 @@ final class RoleNotificationSafety {
   }
 
   /** A daemon that starts as a witness has no role to end, unless it finds a group running. */
-  void onDaemonStarted(Machine machine) {
+  public void onDaemonStarted(Machine machine) {
     boolean witness =
         machine
             .loadedFile()
@@ -68,11 +68,11 @@ final class RoleNotificationSafety {
   }
 
   /** Forgets the notifications: their receivers have lost power too. */
-  void onPowerCut(Machine machine) {
+  public void onPowerCut(Machine machine) {
     world.groups().forEach(group -> lastRoles.remove(Acquisitions.key(machine, group.name())));
   }
 
-  Optional<Role> lastRole(Machine machine, GroupName group) {
+  public Optional<Role> lastRole(Machine machine, GroupName group) {
     return Optional.ofNullable(lastRoles.get(Acquisitions.key(machine, group)));
   }
 

@@ -3,7 +3,7 @@ package heartbeat4j.sim;
 import java.util.List;
 
 /** A row of the manual's guarantee table. */
-enum Row {
+public enum Row {
   /** A fencing device, with or without quorum. */
   FENCING,
   /** Quorum with {@code self_fence watchdog}. */
@@ -14,9 +14,9 @@ enum Row {
   PLAIN;
 
   /** The rows that exclude two owners whenever an owner falls silent. */
-  static final List<Row> SAFE = List.of(FENCING, WATCHDOG);
+  public static final List<Row> SAFE = List.of(FENCING, WATCHDOG);
 
-  static Row of(World world) {
+  public static Row of(World world) {
     if (world.row().isPresent()) {
       return world.row().get();
     }

@@ -1,7 +1,7 @@
 package heartbeat4j.sim;
 
 /** A safety rule broken on purpose, to prove that the simulator detects it. */
-enum Sabotage {
+public enum Sabotage {
   NONE,
   /** The daemons learn nothing about applied changes and the files beyond haresources. */
   MISSED_CHANGES_ARE_IGNORED,
@@ -84,12 +84,12 @@ enum Sabotage {
   START_BEFORE_FENCED;
 
   /** Whether the sabotage is detectable only in a run with health checks. */
-  boolean breaksHealth() {
+  public boolean breaksHealth() {
     return this == POINTS_ARE_IGNORED || this == POINTS_ARE_NOT_TOLD;
   }
 
   /** Whether ARP probes would mask the sabotage, by finding the previous owner of the address. */
-  boolean isMaskedByProbes() {
+  public boolean isMaskedByProbes() {
     return this == LEASE_IS_NOT_AWAITED
         || this == LEASE_IS_REFRESHED_IN_A_STALL
         || this == RESTART_FORGETS_WHAT_IT_PROMISED

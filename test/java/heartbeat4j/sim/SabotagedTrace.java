@@ -15,7 +15,7 @@ import java.util.Map;
  * fault is the receiver's, the model sees the genuine packet; if it is the sender's, the forged
  * one.
  */
-final class SabotagedTrace {
+public final class SabotagedTrace {
   private record HeartbeatId(NodeName source, Generation generation, long sequence) {
     static HeartbeatId of(Message message) {
       Message.Header header = message.header();
@@ -26,11 +26,11 @@ final class SabotagedTrace {
   private final World world;
   private final Map<HeartbeatId, Message> genuine = new HashMap<>();
 
-  SabotagedTrace(World world) {
+  public SabotagedTrace(World world) {
     this.world = world;
   }
 
-  Event input(Event event) {
+  public Event input(Event event) {
     if (world.sabotage() == Sabotage.EARLIER_VOTES_COUNT
         && event instanceof Event.MessageArrived(Message message, var link, var sender)) {
       return new Event.MessageArrived(
@@ -39,7 +39,7 @@ final class SabotagedTrace {
     return event;
   }
 
-  List<Action> output(Machine machine, List<Action> actions) {
+  public List<Action> output(Machine machine, List<Action> actions) {
     return world.sabotage() == Sabotage.NONE
         ? actions
         : actions.stream().map(it -> output(machine, it)).toList();

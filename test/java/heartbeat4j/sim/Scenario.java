@@ -50,9 +50,9 @@ import java.util.stream.Collectors;
  *    0.0 alice: ...                         (the expected transcript; -Drewrite writes it)
  * </pre>
  */
-final class Scenario {
+public final class Scenario {
   /** What the status command prints for a node that is in transition. */
-  static final String UNSETTLED = "transition";
+  public static final String UNSETTLED = "transition";
 
   private static final Timing TIMING =
       new Timing(
@@ -87,13 +87,13 @@ final class Scenario {
   private StopFailure stopFailure = StopFailure.BLOCK;
   private Optional<World> world = Optional.empty();
 
-  Scenario(Sabotage sabotage, PlacementFactory placement) {
+  public Scenario(Sabotage sabotage, PlacementFactory placement) {
     this.sabotage = sabotage;
     this.placement = placement;
   }
 
   /** Returns the file's lines with the transcript that its commands produce. */
-  static List<String> play(List<String> lines) {
+  public static List<String> play(List<String> lines) {
     return play(lines, Sabotage.NONE);
   }
 
@@ -110,17 +110,17 @@ final class Scenario {
   }
 
   /** Plays the scenario with a rule broken on purpose. */
-  static List<String> play(List<String> lines, Sabotage sabotage) {
+  public static List<String> play(List<String> lines, Sabotage sabotage) {
     return execute(lines, sabotage).output;
   }
 
   /** Plays the scenario and returns what the verifier has checked. */
-  static Coverage coverage(List<String> lines) {
+  public static Coverage coverage(List<String> lines) {
     return execute(lines, Sabotage.NONE).world().verifier().coverage();
   }
 
   /** Plays the scenario with a broken rule, and returns the step that the model has rejected. */
-  static Optional<String> modelViolation(List<String> lines, Sabotage sabotage) {
+  public static Optional<String> modelViolation(List<String> lines, Sabotage sabotage) {
     return execute(lines, sabotage).world().verifier().model().sabotageViolation();
   }
 
@@ -136,7 +136,7 @@ final class Scenario {
   }
 
   /** Applies a setting or runs a command; a line of an earlier transcript is skipped. */
-  void playLine(String line) {
+  public void playLine(String line) {
     if (line.startsWith("#") || line.isEmpty()) {
       output.add(line);
     } else if (line.startsWith("> ")) {
@@ -149,7 +149,7 @@ final class Scenario {
   }
 
   /** The lines that were played so far, with their transcript. */
-  List<String> output() {
+  public List<String> output() {
     return output;
   }
 
@@ -205,7 +205,7 @@ final class Scenario {
     return (quorum ? clusterSetup : clusterSetup.withoutQuorum()).with(moves);
   }
 
-  World world() {
+  public World world() {
     if (world.isEmpty()) {
       if (groups.isEmpty()) {
         groups.add(World.group("alice", "web"));

@@ -11,14 +11,14 @@ import java.util.Arrays;
 import java.util.OptionalInt;
 
 /** Lets the verifier count a segmented heartbeat as received only when all of it has arrived. */
-final class SegmentedHeartbeats {
+public final class SegmentedHeartbeats {
   private static final byte[] START =
       "###\n19:(0)t=NS_h4j_segment,".getBytes(StandardCharsets.US_ASCII);
 
   private final Reassembler reassembler = new Reassembler();
 
   /** An identifier shared by a heartbeat and all its segments; empty for other packets. */
-  static OptionalInt identity(byte[] packet) {
+  public static OptionalInt identity(byte[] packet) {
     if (!isSegment(packet) && !SimulatedNetwork.isHeartbeat(packet)) {
       return OptionalInt.empty();
     }
@@ -33,12 +33,12 @@ final class SegmentedHeartbeats {
     return OptionalInt.of((int) (message.header().generation().number() << 20 | sequence));
   }
 
-  static boolean isSegment(byte[] packet) {
+  public static boolean isSegment(byte[] packet) {
     return Arrays.mismatch(packet, START) == START.length;
   }
 
   /** Takes a heartbeat or a segment; false while other segments are missing. */
-  boolean completes(byte[] packet) {
+  public boolean completes(byte[] packet) {
     return !isSegment(packet)
         || (Envelope.open(packet) instanceof Envelope.Opened opened
             && reassembler.decode(opened.body())

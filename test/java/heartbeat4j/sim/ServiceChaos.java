@@ -15,7 +15,7 @@ import java.util.Random;
  * again after every start on one machine. Uses its own random generators, so that the other faults
  * of a seed are unaffected.
  */
-final class ServiceChaos {
+public final class ServiceChaos {
   /** One run in this many has crashing services. */
   private static final int ONE_IN = 4;
 
@@ -25,7 +25,7 @@ final class ServiceChaos {
   private final List<Monitor> monitors = new ArrayList<>();
   private boolean healed;
 
-  ServiceChaos(World world, long seed) {
+  public ServiceChaos(World world, long seed) {
     this.world = world;
     this.random = new Random(seed * 0x9E3779B97F4A7C15L + 7);
     this.applicationRandom = new Random(seed * 0x9E3779B97F4A7C15L + 0x51C4);
@@ -62,7 +62,7 @@ final class ServiceChaos {
   }
 
   /** Lines that an edit has added or renamed are monitored too. */
-  void monitorNewLines(List<Group> file) {
+  public void monitorNewLines(List<Group> file) {
     for (Group group : file) {
       if (isEnabled() && monitors.stream().noneMatch(it -> it.group().equals(group.name()))) {
         monitors.add(drawMonitor(group));
@@ -91,7 +91,7 @@ final class ServiceChaos {
     return !monitors.isEmpty();
   }
 
-  void begin() {
+  public void begin() {
     if (isEnabled()) {
       long mean = deadtime() * (1 + random.nextInt(8));
       world.scheduler().repeatRandomly(random, mean, () -> !healed, this::crashRandomService);
@@ -120,13 +120,13 @@ final class ServiceChaos {
     }
   }
 
-  void heal() {
+  public void heal() {
     healed = true;
     world.machines().forEach(machine -> machine.scripts().stopCrashing());
   }
 
   /** Waits until no node reports a failed check any more. */
-  void awaitFailuresCleared() {
+  public void awaitFailuresCleared() {
     long end = world.now() + Duration.ofMinutes(10).toNanos();
     while (isFailureReported()) {
       Verifier.require(world.now() < end, "what has died is never forgotten");
@@ -135,7 +135,7 @@ final class ServiceChaos {
   }
 
   /** Whether a node still reports a failed check. */
-  boolean isFailureReported() {
+  public boolean isFailureReported() {
     return isEnabled() && world.machines().stream().anyMatch(ServiceChaos::hasFailedCheck);
   }
 
@@ -146,7 +146,7 @@ final class ServiceChaos {
   }
 
   /** Verifies that a service that keeps failing on one node of a pair moves to the other. */
-  void verifyPlacement(Runnable awaitLiveness, long bound) {
+  public void verifyPlacement(Runnable awaitLiveness, long bound) {
     if (!isEnabled() || world.clusterSetup().isMultiNode()) {
       return;
     }

@@ -15,7 +15,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /** The configured health checks and their true state on each machine, fed to the daemons. */
-final class SimulatedChecks {
+public final class SimulatedChecks {
   /** One check on the machine with that index. */
   private record CheckKey(int machine, CheckName check) implements Comparable<CheckKey> {
     @Override
@@ -44,7 +44,7 @@ final class SimulatedChecks {
   }
 
   /** Configures these service monitors; called before any daemon starts. */
-  void monitor(List<Monitor> monitors) {
+  public void monitor(List<Monitor> monitors) {
     if (world.sabotage() != Sabotage.NOTHING_IS_MONITORED) {
       rules =
           new HealthRules(rules.checks(), monitors, rules.preemptDelay(), rules.failbackHours());
@@ -52,14 +52,14 @@ final class SimulatedChecks {
   }
 
   /** Configures another check; called before any daemon starts. */
-  void add(Check check) {
+  public void add(Check check) {
     List<Check> all = Stream.concat(rules.checks().stream(), Stream.of(check)).toList();
     rules = new HealthRules(all, rules.monitors(), rules.preemptDelay(), rules.failbackHours());
     begin();
   }
 
   /** Whether a required check has not had the time for its first result, or to rise. */
-  boolean awaitsRequiredCheck(Machine machine) {
+  public boolean awaitsRequiredCheck(Machine machine) {
     for (Check check : rules.checks()) {
       long recovered = recoveredAt.getOrDefault(new CheckKey(machine.index(), check.name()), 0L);
       long passesAt =
@@ -72,7 +72,7 @@ final class SimulatedChecks {
   }
 
   /** When every check that has recovered has had the good results that its {@code rise} needs. */
-  long risenAt() {
+  public long risenAt() {
     long last = 0;
     for (Check check : checks()) {
       for (Machine machine : world.machines()) {
@@ -83,12 +83,12 @@ final class SimulatedChecks {
     return last;
   }
 
-  HealthRules rules() {
+  public HealthRules rules() {
     return rules;
   }
 
   /** The checks of ha.cf, and the implicit checks of the interfaces that carry virtual IPs. */
-  List<Check> checks() {
+  public List<Check> checks() {
     return Stream.concat(rules.checks().stream(), interfaces.stream()).toList();
   }
 
@@ -96,7 +96,7 @@ final class SimulatedChecks {
    * Puts the addresses of these groups on one monitored interface; no group means all. The check
    * recovers after three good results, because the daemon requires a stable link.
    */
-  void watchInterface(String name, List<GroupName> groups) {
+  public void watchInterface(String name, List<GroupName> groups) {
     interfaces = List.of(new Check(new CheckName(name), 1, 3, OptionalInt.empty(), groups));
     begin();
   }
@@ -118,7 +118,7 @@ final class SimulatedChecks {
   }
 
   /** How long the interface of the group's addresses has been down on the machine; 0 if up. */
-  long interfaceDownNanos(Machine machine, GroupName group) {
+  public long interfaceDownNanos(Machine machine, GroupName group) {
     return interfaces.stream()
         .filter(check -> check.groups().isEmpty() || check.groups().contains(group))
         .map(check -> failingSince.get(new CheckKey(machine.index(), check.name())))
@@ -164,21 +164,21 @@ final class SimulatedChecks {
   }
 
   /** Opens or closes the failback window. */
-  void openWindow(boolean isOpen) {
+  public void openWindow(boolean isOpen) {
     windowOpen = isOpen;
   }
 
-  boolean isPassing(Machine machine, CheckName check) {
+  public boolean isPassing(Machine machine, CheckName check) {
     return !failingSince.containsKey(new CheckKey(machine.index(), check));
   }
 
   /** Removes the check's program, until the next {@link #set}. */
-  void removeProgram(Machine machine, CheckName check) {
+  public void removeProgram(Machine machine, CheckName check) {
     world.trace(machine.name(), "CHECK %s has no program".formatted(check));
     unableToRun.add(new CheckKey(machine.index(), check));
   }
 
-  void set(Machine machine, CheckName check, boolean good) {
+  public void set(Machine machine, CheckName check, boolean good) {
     unableToRun.remove(new CheckKey(machine.index(), check));
     if (good != isPassing(machine, check)) {
       world.trace(machine.name(), "CHECK %s is %s".formatted(check, good ? "good" : "bad"));
@@ -193,13 +193,13 @@ final class SimulatedChecks {
   }
 
   /** The longest time until a change of health takes effect, including the preempt delay. */
-  long reactionNanosMax() {
+  public long reactionNanosMax() {
     int resultsNeeded =
         checks().stream().mapToInt(c -> Math.max(c.fall(), c.rise())).max().orElse(0);
     return interval * (resultsNeeded + 1) + rules.preemptDelay().toNanos();
   }
 
-  boolean isUnhealthy(Machine machine, Group group) {
+  public boolean isUnhealthy(Machine machine, Group group) {
     return penalty(machine, group) == UNHEALTHY;
   }
 
@@ -207,7 +207,7 @@ final class SimulatedChecks {
    * The machine's health penalty for the group, which is the same on all unhealthy machines.
    * Heartbeat 3 always counts as healthy.
    */
-  int penalty(Machine machine, Group group) {
+  public int penalty(Machine machine, Group group) {
     if (world.kind(machine.index()) == NodeProgram.Kind.C) {
       return 0;
     }

@@ -17,10 +17,11 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /** Simulated fence devices: they can be slow, fail or hang, but never report a false success. */
-final class SimulatedFences {
+public final class SimulatedFences {
   /** The devices' duration and failure rates, with the fencing settings of ha.cf. */
-  record Quality(long length, double fails, double hangs, Duration delay, StopFailure stopFailure) {
-    static Quality draw(Random random, long deadtime) {
+  public record Quality(
+      long length, double fails, double hangs, Duration delay, StopFailure stopFailure) {
+    public static Quality draw(Random random, long deadtime) {
       return new Quality(
           (long) (deadtime * (0.01 + random.nextDouble() * 2)),
           random.nextInt(3) == 0 ? random.nextDouble() * 0.9 : 0,
@@ -68,17 +69,17 @@ final class SimulatedFences {
   }
 
   /** The configured fence delay, ignoring any sabotage; 0 for none. */
-  long delay() {
+  public long delay() {
     return quality.delay().toNanos();
   }
 
   /** The delay, and one successful attempt. */
-  long durationNanosMax() {
+  public long durationNanosMax() {
     return delay() + (long) (quality.length() * 1.2);
   }
 
   /** Whether one of these machines runs an attempt, or pauses after one that has failed. */
-  boolean isInProgress(List<Machine> machines) {
+  public boolean isInProgress(List<Machine> machines) {
     return machines.stream()
         .map(Machine::index)
         .anyMatch(
@@ -88,11 +89,11 @@ final class SimulatedFences {
   }
 
   /** Whether the device has yet to act on a command, even if that attempt was cancelled since. */
-  boolean hasPendingPowerOff() {
+  public boolean hasPendingPowerOff() {
     return pendingPowerOffs > 0;
   }
 
-  void heal() {
+  public void heal() {
     quality = new Quality(quality.length(), 0, 0, quality.delay(), quality.stopFailure());
     failNext = 0;
     hangNext = 0;
@@ -100,12 +101,12 @@ final class SimulatedFences {
   }
 
   /** Makes every attempt fail that begins before that time. */
-  void makeUnreachable(long until) {
+  public void makeUnreachable(long until) {
     unreachableUntil = Math.max(unreachableUntil, until);
   }
 
   /** Makes the next attempts hang or fail. */
-  void injectFailure(boolean hangs, int times) {
+  public void injectFailure(boolean hangs, int times) {
     hangNext = hangs ? times : hangNext;
     failNext = hangs ? failNext : times;
   }

@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
  * Models how one machine's kernel expires leased addresses and reports their removal. Leases do not
  * expire while the machine is suspended.
  */
-final class SimulatedLeases {
+public final class SimulatedLeases {
   /** With a lease of one second, an address may be added this long after the last heartbeat. */
   private static final long SHORT_WINDOW = 750 * Time.MILLISECOND;
 
@@ -42,7 +42,7 @@ final class SimulatedLeases {
   }
 
   /** Only the addresses at the start of a line are leased; all else outlives the daemon. */
-  static boolean isAddress(Group group, int index) {
+  public static boolean isAddress(Group group, int index) {
     return group.resources().subList(0, index + 1).stream()
         .allMatch(resource -> resource.script().equals("IPaddr"));
   }
@@ -63,31 +63,31 @@ final class SimulatedLeases {
     endsAt.clear();
   }
 
-  boolean isInForce() {
+  public boolean isInForce() {
     return inForce.isPresent();
   }
 
   /** When the last heartbeat went out. */
-  long lastBeat() {
+  public long lastBeat() {
     return lastBeat;
   }
 
   /** How long the kernel's clock has been stopped by VM pauses since the last heartbeat. */
-  long frozenSinceLastBeat() {
+  public long frozenSinceLastBeat() {
     return (world.now() - lastBeat) - (machine.runningTime() - lastBeatRunningTime);
   }
 
   /** The longest time after the last heartbeat until the kernel has removed the addresses. */
-  long expiryNanosMax() {
+  public long expiryNanosMax() {
     return AddressLease.worstCaseExpiryDelay(inForce.orElseThrow()).toNanos();
   }
 
   /** Whether the address was removed without a script, which the daemon may not know yet. */
-  boolean wasRemoved(ResourceSlot address) {
+  public boolean wasRemoved(ResourceSlot address) {
     return lost.contains(address) || dropped.contains(address);
   }
 
-  boolean hasLostAny(GroupName group) {
+  public boolean hasLostAny(GroupName group) {
     return lost.stream().anyMatch(place -> place.group().equals(group));
   }
 
@@ -226,7 +226,7 @@ final class SimulatedLeases {
   }
 
   /** Removes the group's first address by hand; not under Heartbeat 3, which would not notice. */
-  void remove(GroupName group) {
+  public void remove(GroupName group) {
     remove(new ResourceSlot(world.group(group), 0));
   }
 

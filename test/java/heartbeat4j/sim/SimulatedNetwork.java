@@ -15,7 +15,7 @@ import java.util.TreeMap;
  * by an exponentially distributed time (and so reordered), duplicated, corrupted and replayed.
  * Paths can be cut in one or both directions, and can hold their packets for any length of time.
  */
-final class SimulatedNetwork {
+public final class SimulatedNetwork {
   /** Packets kept for replaying; at the bound a random one is replaced. */
   private static final int STORED_PACKETS_MAX = 300;
 
@@ -69,7 +69,7 @@ final class SimulatedNetwork {
   }
 
   /** Ends all cuts, lags and random packet faults. Packets that a lag still holds are lost. */
-  void heal() {
+  public void heal() {
     faults = Faults.NONE;
     cutUntil.clear();
     lags.clear();
@@ -77,12 +77,12 @@ final class SimulatedNetwork {
   }
 
   /** Larger datagrams are dropped from now on, also after {@link #heal}. */
-  void dropFragments(int bytesMax) {
+  public void dropFragments(int bytesMax) {
     mtu = bytesMax;
   }
 
   /** From now on, a machine sends only to the members in the ha.cf that it has loaded. */
-  void useUnicast() {
+  public void useUnicast() {
     unicast = true;
   }
 
@@ -101,17 +101,17 @@ final class SimulatedNetwork {
     return world.linkCount();
   }
 
-  void cut(int from, int to, int link, long until) {
+  public void cut(int from, int to, int link, long until) {
     cutUntil.merge(new Path(from, to, link), until, Math::max);
   }
 
   /** Delays the packets that are sent before that time; later ones overtake them. */
-  void lag(int from, int to, int link, long nanos, long until) {
+  public void lag(int from, int to, int link, long nanos, long until) {
     lags.put(new Path(from, to, link), new Lag(nanos, until));
   }
 
   /** The next packets on this path are lost, on all links. */
-  void lose(int from, int to, int packets) {
+  public void lose(int from, int to, int packets) {
     for (int link = 0; link < links(); link++) {
       toLose.put(new Path(from, to, link), packets);
     }
@@ -126,12 +126,12 @@ final class SimulatedNetwork {
   }
 
   /** Replays every stored packet of this sender. */
-  void replayAll(int from) {
+  public void replayAll(int from) {
     captureReplays(from).forEach(Runnable::run);
   }
 
   /** For each packet of this sender that is stored now, a task that replays it. */
-  List<Runnable> captureReplays(int from) {
+  public List<Runnable> captureReplays(int from) {
     return storedPackets.stream()
         .filter(old -> old.from() == from)
         .<Runnable>map(old -> () -> replay(old))
@@ -139,7 +139,7 @@ final class SimulatedNetwork {
   }
 
   /** Whether at least one link of that path is up. */
-  boolean reaches(int from, int to) {
+  public boolean reaches(int from, int to) {
     for (int link = 0; link < links(); link++) {
       if (!isCut(new Path(from, to, link))) {
         return true;
@@ -298,7 +298,7 @@ final class SimulatedNetwork {
     }
   }
 
-  static boolean isHeartbeat(byte[] packet) {
+  public static boolean isHeartbeat(byte[] packet) {
     byte[] mark = HEARTBEAT;
     for (int at = 0; packet.length > 24 && at < 24 - mark.length; at++) {
       if (Arrays.equals(packet, at, at + mark.length, mark, 0, mark.length)) {

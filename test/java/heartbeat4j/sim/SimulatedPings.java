@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** Simulated ping nodes, whose reachability is set separately for each machine. */
-final class SimulatedPings {
+public final class SimulatedPings {
   private static final long ROUND_TRIP = Time.MILLISECOND;
 
   private final World world;
@@ -26,7 +26,7 @@ final class SimulatedPings {
     this.ipfail = ipfail;
   }
 
-  List<NodeName> names() {
+  public List<NodeName> names() {
     return names;
   }
 
@@ -62,32 +62,32 @@ final class SimulatedPings {
   }
 
   /** When the machine last pinged the node successfully. */
-  long lastReplyAt(Machine machine, NodeName node) {
+  public long lastReplyAt(Machine machine, NodeName node) {
     return lastReplyAt.getOrDefault(path(machine, node), Long.MIN_VALUE);
   }
 
-  void unplug(Machine machine, NodeName node) {
+  public void unplug(Machine machine, NodeName node) {
     if (unplugged.add(path(machine, node))) {
       world.trace(machine.name(), "UNPLUGGED from " + node);
     }
   }
 
-  void plug(Machine machine, NodeName node) {
+  public void plug(Machine machine, NodeName node) {
     if (unplugged.remove(path(machine, node))) {
       world.trace(machine.name(), "PLUGGED to " + node);
     }
   }
 
   /** Whether every machine reaches every ping node. */
-  boolean areAllReachable() {
+  public boolean areAllReachable() {
     return unplugged.isEmpty();
   }
 
-  void unplugAll(Machine machine) {
+  public void unplugAll(Machine machine) {
     names.forEach(node -> unplug(machine, node));
   }
 
-  void heal() {
+  public void heal() {
     world.machines().forEach(machine -> names.forEach(node -> plug(machine, node)));
   }
 

@@ -9,7 +9,7 @@ import java.util.function.BooleanSupplier;
  * The simulated clock and its queue of tasks, which run in order of time and then of submission.
  * Ties never depend on hashing.
  */
-final class SimulatedScheduler {
+public final class SimulatedScheduler {
   private record Entry(long at, long order, Runnable task) implements Comparable<Entry> {
     @Override
     public int compareTo(Entry other) {
@@ -34,7 +34,7 @@ final class SimulatedScheduler {
    * Repeats a task while {@code condition} holds, at random intervals of {@code mean} ns on
    * average.
    */
-  void repeatRandomly(Random random, long mean, BooleanSupplier condition, Runnable task) {
+  public void repeatRandomly(Random random, long mean, BooleanSupplier condition, Runnable task) {
     schedule(
         (long) (mean * 2 * random.nextDouble()),
         () -> {
@@ -45,12 +45,12 @@ final class SimulatedScheduler {
         });
   }
 
-  void schedule(long delay, Runnable task) {
+  public void schedule(long delay, Runnable task) {
     scheduleAt(now + delay, task);
   }
 
   /** Runs everything up to and including {@code end}. */
-  void runUntil(long end) {
+  public void runUntil(long end) {
     while (!entries.isEmpty() && entries.peek().at() <= end) {
       if (Thread.currentThread().isInterrupted()) {
         throw new CancellationException("the test has timed out");

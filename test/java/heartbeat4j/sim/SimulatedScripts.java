@@ -27,19 +27,19 @@ import java.util.stream.IntStream;
  * The resources that really run on one machine, and the scripts that start and stop them, which can
  * be slow, fail, hang or lie. Resources survive a daemon crash, but not a power cut.
  */
-final class SimulatedScripts {
+public final class SimulatedScripts {
   /** A resource with such a name is a systemd unit. */
   private static final String UNIT_SUFFIX = ".service";
 
   /** A failure or hang that is injected into the next calls of a script. */
-  record InjectedFailure(int times, boolean hangs, boolean notRun) {
-    InjectedFailure(int times, boolean hangs) {
+  public record InjectedFailure(int times, boolean hangs, boolean notRun) {
+    public InjectedFailure(int times, boolean hangs) {
       this(times, hangs, false);
     }
   }
 
   /** How a service fails its application check while its status reports it running. */
-  enum Sickness {
+  public enum Sickness {
     UNTIL_STOPPED,
     /** A restart does not help. */
     ALWAYS,
@@ -96,7 +96,7 @@ final class SimulatedScripts {
     powerCut();
   }
 
-  void heal() {
+  public void heal() {
     faults = Faults.NONE;
     injectedFailures.clear();
     delays.clear();
@@ -123,16 +123,16 @@ final class SimulatedScripts {
   }
 
   /** An operator stops the whole group by hand. */
-  void stopGroupByHand(GroupName group) {
+  public void stopGroupByHand(GroupName group) {
     slots(group).forEach(slot -> setRunning(slot, false));
   }
 
   /** An operator starts by hand what a script could not. */
-  void startGroupByHand(GroupName group) {
+  public void startGroupByHand(GroupName group) {
     slots(group).forEach(this::startByHand);
   }
 
-  void startByHand(ResourceSlot slot) {
+  public void startByHand(ResourceSlot slot) {
     machine.stopOrder().onStartedByHand(slot);
     setRunning(slot, true);
     world.verifier().admin().onStartedByHand(machine, slot);
@@ -144,17 +144,17 @@ final class SimulatedScripts {
     startGroupByHand(group);
   }
 
-  void injectFailure(String resource, Verb verb, InjectedFailure injectedFailure) {
+  public void injectFailure(String resource, Verb verb, InjectedFailure injectedFailure) {
     injectedFailures.put(resource + " " + verb.word(), injectedFailure);
   }
 
   /** From now on, each call that the random faults would let hang ends as "not run" instead. */
-  void runShortOfResources() {
+  public void runShortOfResources() {
     shortOfResources = true;
   }
 
   /** The next such call takes so much longer. */
-  void delay(String resource, Verb verb, long nanos) {
+  public void delay(String resource, Verb verb, long nanos) {
     delays.put(resource + " " + verb.word(), nanos);
   }
 
@@ -176,7 +176,7 @@ final class SimulatedScripts {
   }
 
   /** The resources that run, or whose start script does. */
-  Set<ResourceSlot> active() {
+  public Set<ResourceSlot> active() {
     TreeSet<ResourceSlot> active = new TreeSet<>(running);
     busy.values().stream()
         .filter(operation -> operation.verb() == Verb.START)
@@ -184,25 +184,25 @@ final class SimulatedScripts {
     return active;
   }
 
-  boolean runs(ResourceSlot slot) {
+  public boolean runs(ResourceSlot slot) {
     return running.contains(slot);
   }
 
-  boolean runs(GroupName group, int index) {
+  public boolean runs(GroupName group, int index) {
     return runs(new ResourceSlot(world.group(group), index));
   }
 
-  boolean runsAny(GroupName group) {
+  public boolean runsAny(GroupName group) {
     return !running.isEmpty()
         && slots(group).stream().anyMatch(it -> runs(it) && !it.runsPerNode(world.groups()));
   }
 
-  boolean runsAll(GroupName group) {
+  public boolean runsAll(GroupName group) {
     return !running.isEmpty() && running.containsAll(slots(group));
   }
 
   /** Removes an address without a script. */
-  void removeWithoutScript(ResourceSlot slot) {
+  public void removeWithoutScript(ResourceSlot slot) {
     setRunning(slot, false);
   }
 
@@ -211,7 +211,7 @@ final class SimulatedScripts {
    *
    * @param forGood it also crashes after each later start on this machine
    */
-  void crash(GroupName group, int index, boolean forGood) {
+  public void crash(GroupName group, int index, boolean forGood) {
     crash(new ResourceSlot(world.group(group), index), forGood);
   }
 
@@ -228,7 +228,7 @@ final class SimulatedScripts {
   }
 
   /** Like a crash, this uses up a restart of the service's monitor. */
-  void sicken(ResourceSlot slot, Sickness sickness) {
+  public void sicken(ResourceSlot slot, Sickness sickness) {
     if (runs(slot) || sickness == Sickness.ALWAYS) {
       world.trace(machine.name(), "%s IS SICK".formatted(slot.resource()));
       sick.put(slot, sickness);
@@ -237,82 +237,82 @@ final class SimulatedScripts {
   }
 
   /** Whether a running service of the line would fail the application check that it has. */
-  boolean failsApplicationCheck(Group line) {
+  public boolean failsApplicationCheck(Group line) {
     return !sick.isEmpty()
         && slots(line.name()).stream()
             .filter(it -> runs(it) && sick.containsKey(it))
             .anyMatch(it -> hasApplicationCheck(line, it.resource()));
   }
 
-  boolean hasApplicationCheck(Group line, Resource resource) {
+  public boolean hasApplicationCheck(Group line, Resource resource) {
     return Monitor.ruleFor(line.name(), resource, world.checks().rules().monitors())
         .filter(it -> it.methodFor(resource) != Monitor.Method.STATUS)
         .isPresent();
   }
 
   /** Whatever is started from now on stays alive, and no service is sick. */
-  void stopCrashing() {
+  public void stopCrashing() {
     crashing.clear();
     sick.clear();
   }
 
   /** Whether the service has crashed, which the daemon may not know yet. */
-  boolean hasCrashed(ResourceSlot slot) {
+  public boolean hasCrashed(ResourceSlot slot) {
     return crashedAt.containsKey(slot);
   }
 
   /** Whether a service of the group has crashed since that time and is still down. */
-  boolean hasCrashedSince(GroupName group, long time) {
+  public boolean hasCrashedSince(GroupName group, long time) {
     return slots(group).stream().anyMatch(it -> crashedAt.getOrDefault(it, Long.MIN_VALUE) >= time);
   }
 
   /** How often the services of the group have crashed on this machine. */
-  int crashCount(GroupName group) {
+  public int crashCount(GroupName group) {
     return slots(group).stream().mapToInt(it -> crashCounts.getOrDefault(it, 0)).sum();
   }
 
   /** Whether the last start script of one of its resources has failed here. */
-  boolean hasFailedLastStart(GroupName group) {
+  public boolean hasFailedLastStart(GroupName group) {
     return slots(group).stream().anyMatch(failedLastStart::contains);
   }
 
   /** Whether this daemon's last script for a resource of the line found a manual copy running. */
-  boolean wasFoundRunning(Group line) {
+  public boolean wasFoundRunning(Group line) {
     return line.resources().stream().anyMatch(it -> foundRunning.contains(it.key().what()));
   }
 
   /** Whether the last status call for a resource of the line has failed, hung or lied. */
-  boolean hasUnknownStatus(Group line) {
+  public boolean hasUnknownStatus(Group line) {
     return unknownStatus.stream()
         .anyMatch(it -> line.resources().stream().anyMatch(it.resource()::isSameAs));
   }
 
-  boolean hasFailedLastStart(ResourceSlot slot) {
+  public boolean hasFailedLastStart(ResourceSlot slot) {
     return failedLastStart.contains(slot);
   }
 
   /** Whether a script with this verb has failed or timed out since that time. */
-  boolean hasFailedSince(Verb verb, long time) {
+  public boolean hasFailedSince(Verb verb, long time) {
     return failedAt.getOrDefault(verb, Map.of()).values().stream().anyMatch(it -> it >= time);
   }
 
   /** Whether a status call for a resource of the group has failed or timed out since that time. */
-  boolean hasFailedStatusSince(GroupName group, long time) {
+  public boolean hasFailedStatusSince(GroupName group, long time) {
     return failedAt.getOrDefault(Verb.STATUS, Map.of()).getOrDefault(group, Long.MIN_VALUE) >= time;
   }
 
   /** Whether a stop has failed so recently that the daemon may not have retried it yet. */
-  boolean awaitsStopRetry() {
+  public boolean awaitsStopRetry() {
     return hasFailedSince(Verb.STOP, world.now() - stopRetryNanos(world));
   }
 
   /** The longest time from a failed stop to its retry, including a status call. */
-  static long stopRetryNanos(World world) {
+  public static long stopRetryNanos(World world) {
     return GroupRunner.RETRY.plus(world.limits().status()).toNanos();
   }
 
   /** Whether a script runs that the group may have to wait for: any but the monitor of another. */
-  boolean mayDelay(GroupName group) {
+  public boolean mayDelay(GroupName group) {
     return busy.entrySet().stream()
         .filter(it -> !it.getValue().strayCheck())
         .anyMatch(
@@ -323,7 +323,7 @@ final class SimulatedScripts {
   }
 
   /** A start script of it is under way. */
-  boolean isStarting(GroupName group) {
+  public boolean isStarting(GroupName group) {
     return busy.containsKey(group) && busy.get(group).verb() == Verb.START;
   }
 

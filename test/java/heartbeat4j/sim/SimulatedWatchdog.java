@@ -16,7 +16,7 @@ import java.util.function.Consumer;
  * suspended or frozen. Like a BMC, it can delay or refuse a feed and lose its timer. A reset is a
  * power cut. The settings of the machine that decide how the device is used are kept here too.
  */
-final class SimulatedWatchdog {
+public final class SimulatedWatchdog {
   private final World world;
   private final Machine machine;
   private boolean configured;
@@ -47,7 +47,7 @@ final class SimulatedWatchdog {
   }
 
   /** "watchdog MACHINE COMMAND [NUMBER]", as described in test/scenarios/README.md. */
-  void command(String... words) {
+  public void command(String... words) {
     switch (words[2]) {
       case "on", "off" -> configure(words[2].equals("on"));
       case "broken", "repaired" -> setBroken(words[2].equals("broken"));
@@ -89,7 +89,7 @@ final class SimulatedWatchdog {
   }
 
   /** A broken or missing device fails every call and resets nothing. */
-  void setBroken(boolean isBroken) {
+  public void setBroken(boolean isBroken) {
     repairedAt = broken && !isBroken ? world.now() : repairedAt;
     broken = isBroken;
     if (broken) {
@@ -98,7 +98,7 @@ final class SimulatedWatchdog {
   }
 
   /** Every call fails from now on; the timer either expires or stops. */
-  void failWhileArmed(boolean stillResets) {
+  public void failWhileArmed(boolean stillResets) {
     broken = true;
 
     if (!stillResets) {
@@ -108,7 +108,7 @@ final class SimulatedWatchdog {
   }
 
   /** The timer stops until the next feed, as when a BMC restarts. */
-  void loseTimer() {
+  public void loseTimer() {
     running = false;
     if (stoppedAt.isEmpty()) {
       stoppedAt = OptionalLong.of(world.now());
@@ -116,16 +116,16 @@ final class SimulatedWatchdog {
   }
 
   /** The next feed blocks for that long, and takes effect only then. */
-  void delayNextFeed(long nanos) {
+  public void delayNextFeed(long nanos) {
     nextFeedDelay = nanos;
   }
 
-  void refuseFeeds(int count) {
+  public void refuseFeeds(int count) {
     refusals = count;
   }
 
   /** Ends every fault of the device. */
-  void repair() {
+  public void repair() {
     setBroken(false);
     refusals = 0;
     nextFeedDelay = 0;
@@ -133,7 +133,7 @@ final class SimulatedWatchdog {
   }
 
   /** When the timer was lost; empty after a power cut or a prompt feed. */
-  OptionalLong stoppedAt() {
+  public OptionalLong stoppedAt() {
     return stoppedAt;
   }
 
@@ -143,11 +143,11 @@ final class SimulatedWatchdog {
   }
 
   /** Whether the device was broken at that time or later. */
-  boolean wasBrokenSince(long time) {
+  public boolean wasBrokenSince(long time) {
     return broken || blockedFeed.isPresent() || repairedAt >= time;
   }
 
-  boolean isRunning() {
+  public boolean isRunning() {
     return running;
   }
 

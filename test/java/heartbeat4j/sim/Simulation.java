@@ -23,9 +23,9 @@ import java.util.stream.IntStream;
  * Runs the simulation of one seed. First, faults are injected while the safety checks must hold;
  * then everything heals, and every group must come to run on exactly one node.
  */
-final class Simulation {
+public final class Simulation {
   /** The result and statistics of one run. */
-  record Report(
+  public record Report(
       long seed,
       Optional<String> failure,
       long traceHash,
@@ -34,7 +34,7 @@ final class Simulation {
       long restarts,
       Row row,
       Coverage coverage) {
-    static Report of(long seed, Optional<String> failure, World world, long restarts) {
+    public static Report of(long seed, Optional<String> failure, World world, long restarts) {
       return new Report(
           seed,
           failure,
@@ -46,7 +46,7 @@ final class Simulation {
           world.verifier().coverage());
     }
 
-    String replayLine() {
+    public String replayLine() {
       return "seed %d: %s; replay: mvn test -Dtest=SimulationTest -Dsim.seed=%d"
           .formatted(seed, failure.orElse("ok"), seed);
     }
@@ -85,7 +85,7 @@ final class Simulation {
   private final RecoveryCheck recovery;
   private long healedAt;
 
-  Simulation(long seed, GroupMoves moves, Sabotage sabotage, Consumer<String> transcript) {
+  public Simulation(long seed, GroupMoves moves, Sabotage sabotage, Consumer<String> transcript) {
     this.seed = seed;
     this.transcript = transcript;
     Random random = new Random(seed * 0x9E3779B97F4A7C15L + 1);
@@ -196,7 +196,7 @@ final class Simulation {
     return ClusterSetup.heartbeat4jOnly(Failback.values()[random.nextInt(3)]);
   }
 
-  static Report run(long seed, Sabotage sabotage, Consumer<String> transcript) {
+  public static Report run(long seed, Sabotage sabotage, Consumer<String> transcript) {
     return run(seed, ClusterSetup.moves(seed), sabotage, transcript);
   }
 
@@ -268,7 +268,8 @@ final class Simulation {
   }
 
   /** Runs the seed up to the healing with another placement; throws if a check fails. */
-  static void runFaultPhase(long seed, PlacementFactory placement, Consumer<String> transcript) {
+  public static void runFaultPhase(
+      long seed, PlacementFactory placement, Consumer<String> transcript) {
     Simulation simulation =
         new Simulation(seed, ClusterSetup.moves(seed), Sabotage.NONE, transcript);
     simulation.world.setPlacement(placement);
@@ -309,12 +310,12 @@ final class Simulation {
                     + faultRandom.nextInt(timing.equals(DefaultPolicy.POLICY.timing()) ? 10 : 40)));
   }
 
-  World world() {
+  public World world() {
     return world;
   }
 
   /** Injects the faults, heals them, and waits until every group runs. */
-  void runUntilRecovered() {
+  public void runUntilRecovered() {
     injectFaults();
     heal();
     adminChaos.ifPresent(it -> it.heal(livenessBound()));
@@ -520,7 +521,7 @@ final class Simulation {
     chaos.restartOnExit();
   }
 
-  long livenessBound() {
+  public long livenessBound() {
     // Allows for two rounds of retries of failed groups, a standby that runs into its timeouts,
     // and the longest scripts that began before the healing.
     long retries = Duration.ofSeconds(60 * 3 + 20 * 11).plus(world.limits().stop()).toNanos();

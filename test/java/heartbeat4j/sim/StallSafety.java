@@ -9,7 +9,7 @@ import java.util.function.ToLongBiFunction;
 /**
  * Checks that a node that has recently stalled waits 1.5 deadtimes before declaring a peer dead.
  */
-final class StallSafety {
+public final class StallSafety {
 
   /** Allows for clock drift. */
   private static final double DRIFT_FACTOR = 0.998;
@@ -30,7 +30,7 @@ final class StallSafety {
   }
 
   /** Called when a heartbeat4j daemon declares a peer dead. */
-  void onPeerDeclaredDead(Machine by, NodeName name) {
+  public void onPeerDeclaredDead(Machine by, NodeName name) {
     if (!hasStalledRecently(by) || !world.clusterSetup().names().contains(name)) {
       return;
     }

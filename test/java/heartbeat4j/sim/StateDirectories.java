@@ -4,7 +4,7 @@ import heartbeat4j.protocol.membership.RestartState;
 import java.util.Optional;
 
 /** Whether one machine's state directory is writable, and its file for a planned restart. */
-final class StateDirectories {
+public final class StateDirectories {
   private boolean writable = true;
   private Optional<RestartState> restartState = Optional.empty();
 
@@ -13,7 +13,7 @@ final class StateDirectories {
     return writable;
   }
 
-  void setWritable(boolean isWritable) {
+  public void setWritable(boolean isWritable) {
     writable = isWritable;
   }
 

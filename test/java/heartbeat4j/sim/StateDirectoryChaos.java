@@ -8,7 +8,7 @@ import java.util.function.Consumer;
  * what it stores, except for its member state, whose write it repeats. No new daemon starts, and a
  * planned restart is refused.
  */
-final class StateDirectoryChaos {
+public final class StateDirectoryChaos {
   /** One run in this many has the fault. */
   private static final int ONE_IN = 4;
 
@@ -22,13 +22,13 @@ final class StateDirectoryChaos {
    *
    * @param starter starts a daemon, unless the machine is to stay off
    */
-  StateDirectoryChaos(World world, long seed, Consumer<Machine> starter) {
+  public StateDirectoryChaos(World world, long seed, Consumer<Machine> starter) {
     this.world = world;
     this.random = new Random(seed * 0x9E3779B97F4A7C15L + 72);
     this.starter = starter;
   }
 
-  void begin() {
+  public void begin() {
     if (random.nextInt(ONE_IN) == 0) {
       world.scheduler().repeatRandomly(random, 6 * deadtime(), () -> !healed, this::fill);
     }
@@ -49,7 +49,7 @@ final class StateDirectoryChaos {
     }
   }
 
-  void heal() {
+  public void heal() {
     healed = true;
     world.machines().forEach(machine -> machine.directories().setWritable(true));
   }

@@ -7,6 +7,6 @@ import heartbeat4j.protocol.model.step.StateChange;
 import java.util.List;
 
 /** Sees each step of a machine's core, as the history of a real daemon does. */
-interface StepObserver {
+public interface StepObserver {
   void onStep(Moment now, Event input, List<StateChange> changes, List<Action> actions);
 }

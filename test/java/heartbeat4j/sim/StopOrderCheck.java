@@ -25,7 +25,7 @@ import java.util.stream.IntStream;
  *   <li>A resource that an operator has started is unknown to the daemon until it is probed.
  * </ul>
  */
-final class StopOrderCheck {
+public final class StopOrderCheck {
   private static final Set<String> IN_PLACE =
       Set.of("IPaddr", "IPaddr2", "IPv6addr", "floatip", "MailTo", "Delay", "SendArp");
 
@@ -42,17 +42,17 @@ final class StopOrderCheck {
   private final List<List<Group>> files = new ArrayList<>();
   private final Map<ResourceSlot, Start> starts = new TreeMap<>();
 
-  StopOrderCheck(World world, Machine machine) {
+  public StopOrderCheck(World world, Machine machine) {
     this.world = world;
     this.machine = machine;
   }
 
   /** Called with the host's first haresources, and with each later one. */
-  void onFileWritten(List<Group> file) {
+  public void onFileWritten(List<Group> file) {
     files.add(file);
   }
 
-  void onStartedByHand(ResourceSlot slot) {
+  public void onStartedByHand(ResourceSlot slot) {
     starts.remove(slot);
   }
 

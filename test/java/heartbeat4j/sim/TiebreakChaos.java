@@ -11,7 +11,7 @@ import java.util.Random;
  * Chooses the flap damping and the tie-breaker of a run, and injects cuts that isolate one machine.
  * Uses its own random generator, so that the other faults of a seed are unaffected.
  */
-final class TiebreakChaos {
+public final class TiebreakChaos {
   private static final List<NodeName> ADDRESSES =
       List.of(NodeName.of("192.0.2.251"), NodeName.of("192.0.2.252"), NodeName.of("192.0.2.253"));
 
@@ -19,7 +19,7 @@ final class TiebreakChaos {
   private final Random random;
   private boolean healed;
 
-  TiebreakChaos(World world, long seed) {
+  public TiebreakChaos(World world, long seed) {
     this.world = world;
     this.random = new Random(seed * 0x9E3779B97F4A7C15L + 5);
     int moves = random.nextInt(6);
@@ -37,7 +37,7 @@ final class TiebreakChaos {
     return world.timing().deadtime().toNanos();
   }
 
-  void begin() {
+  public void begin() {
     if (world.tiebreaker().isConfigured()) {
       scheduleFault();
     }
@@ -81,7 +81,7 @@ final class TiebreakChaos {
     }
   }
 
-  void heal() {
+  public void heal() {
     healed = true;
     for (Machine machine : world.machines()) {
       world.tiebreaker().addresses().forEach(a -> world.pings().plug(machine, a));
@@ -89,7 +89,7 @@ final class TiebreakChaos {
   }
 
   /** The time that flap damping adds to the liveness bound by delaying a failback. */
-  long extraLivenessNanos() {
+  public long extraLivenessNanos() {
     return world.flaps().isOff() ? 0 : world.flaps().suppressionTimeMax().toNanos();
   }
 }

@@ -1,13 +1,13 @@
 package heartbeat4j.sim;
 
 /** Time units in nanoseconds, and their formatting as seconds. */
-final class Time {
-  static final long MILLISECOND = 1_000_000L;
-  static final long SECOND = 1_000 * MILLISECOND;
+public final class Time {
+  public static final long MILLISECOND = 1_000_000L;
+  public static final long SECOND = 1_000 * MILLISECOND;
 
   private Time() {}
 
-  static String text(long nanos) {
+  public static String text(long nanos) {
     return String.format("%.3f", nanos / (double) SECOND);
   }
 }

@@ -9,8 +9,8 @@ import java.util.Optional;
  *
  * @param machines witnesses included
  */
-record Topology(Row row, int machines, int witnesses, boolean quorum) {
-  static final long SEEDS_FROM = 8_000_000_000_000_000L;
+public record Topology(Row row, int machines, int witnesses, boolean quorum) {
+  public static final long SEEDS_FROM = 8_000_000_000_000_000L;
 
   private static final List<Topology> ALL =
       List.of(
@@ -32,7 +32,7 @@ record Topology(Row row, int machines, int witnesses, boolean quorum) {
           new Topology(Row.PLAIN, 2, 0, true),
           new Topology(Row.PLAIN, 5, 0, false));
 
-  static Optional<Topology> of(long seed) {
+  public static Optional<Topology> of(long seed) {
     if (seed < SEEDS_FROM) {
       return Optional.empty();
     }
@@ -48,11 +48,11 @@ record Topology(Row row, int machines, int witnesses, boolean quorum) {
   }
 
   /** The {@code number}th seed of a row. */
-  static long seed(Row row, long number) {
+  public static long seed(Row row, long number) {
     return SEEDS_FROM + number * Row.values().length + row.ordinal();
   }
 
-  boolean hasTiebreaker() {
+  public boolean hasTiebreaker() {
     return row == Row.QUORUM && machines == 2;
   }
 }

@@ -9,11 +9,11 @@ import java.util.function.BooleanSupplier;
  * for a peer that has sent only packets that fail authentication: the operator powers it off and
  * runs {@code ha fence-confirm}.
  */
-final class UnguardedNodes {
+public final class UnguardedNodes {
   private UnguardedNodes() {}
 
   /** Looks for such a node for as long as some machines are absent. */
-  static void confirmWhile(World world, List<Machine> present, BooleanSupplier stillAbsent) {
+  public static void confirmWhile(World world, List<Machine> present, BooleanSupplier stillAbsent) {
     if (!stillAbsent.getAsBoolean()) {
       return;
     }

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  * <p>A group is not checked while its status script lies, while one of its services has crashed
  * without a monitor, while a node runs Heartbeat 3, or while an operator has disabled any group.
  */
-final class VerdictCheck {
+public final class VerdictCheck {
   private static final long TRANSITION_MAX = 30 * Time.SECOND;
   private static final long SAMPLE_INTERVAL = 5 * Time.SECOND;
 
@@ -55,13 +55,13 @@ final class VerdictCheck {
   }
 
   /** Called when a resource starts or stops, so that no recovery falls between two samples. */
-  void resourcesChanged() {
+  public void resourcesChanged() {
     wrongSince.keySet().retainAll(world.groups());
     wrongSince.keySet().removeIf(this::runsOnce);
   }
 
   /** Called when a node stores its settings, so that no disabling falls between two samples. */
-  void settingsChanged() {
+  public void settingsChanged() {
     if (world.machines().stream().anyMatch(VerdictCheck::hasDisabledGroup)) {
       wrongSince.clear();
     }
@@ -194,7 +194,7 @@ final class VerdictCheck {
   }
 
   /** Call when all nodes have been in contact for a while: each names exactly the outdated ones. */
-  void requireWarningAboutOutdatedNodes() {
+  public void requireWarningAboutOutdatedNodes() {
     List<String> outdated =
         world.machines().stream()
             .filter(world.changes()::isOutdated)
@@ -212,14 +212,14 @@ final class VerdictCheck {
     }
   }
 
-  boolean isOkOnAnyNode() {
+  public boolean isOkOnAnyNode() {
     return world.machines().stream()
         .flatMap(it -> Verdicts.document(it).stream())
         .anyMatch(it -> StatusProblems.of(it).verdict() == Verdict.OK);
   }
 
   /** Call when all faults have healed and the cluster has settled. */
-  void requireNoAlarm() {
+  public void requireNoAlarm() {
     for (Machine machine : world.machines()) {
       List<StatusProblem> alarms =
           Verdicts.document(machine).stream()

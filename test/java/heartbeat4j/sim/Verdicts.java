@@ -13,14 +13,14 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** Derives what {@code ha status} would report on a simulated machine. */
-final class Verdicts {
-  static final StatusDocuments.DaemonState DAEMON =
+public final class Verdicts {
+  public static final StatusDocuments.DaemonState DAEMON =
       StatusDocuments.DaemonState.passive("", 1, new TreeMap<>(), new TreeMap<>());
 
   private Verdicts() {}
 
   /** The nodes or groups for which the machine's daemon reports the problem with this code. */
-  static List<String> subjectsOf(Machine machine, String code) {
+  public static List<String> subjectsOf(Machine machine, String code) {
     return document(machine).stream()
         .flatMap(it -> StatusProblems.of(it).list().stream())
         .filter(it -> it.code().id().equals(code))
@@ -29,7 +29,7 @@ final class Verdicts {
   }
 
   /** The verdict, the problems and the notes, as lines of a scenario's transcript. */
-  static List<String> describe(Machine machine) {
+  public static List<String> describe(Machine machine) {
     return document(machine).stream()
         .flatMap(Verdicts::describe)
         .map(line -> "      %s says %s".formatted(machine.name(), line))
@@ -52,7 +52,7 @@ final class Verdicts {
   }
 
   /** Empty without a daemon, and for Heartbeat 3. */
-  static Optional<StatusDocument> document(Machine machine) {
+  public static Optional<StatusDocument> document(Machine machine) {
     return machine
         .status()
         .map(

@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
  * before it begins a new generation. {@link ModelConformance} checks each step of the voting
  * protocol. Liveness: see {@link Liveness}.
  */
-final class Verifier {
+public final class Verifier {
 
   private final World world;
   private final Acquisitions acquisitions = new Acquisitions();
@@ -44,7 +44,7 @@ final class Verifier {
   private final VerdictCheck verdicts;
   private Consumer<Operation> observer = _ -> {};
 
-  Verifier(World world) {
+  public Verifier(World world) {
     this.world = world;
     this.reception = new Reception(world);
     this.heartbeat3 = new Heartbeat3Safety(world);
@@ -68,91 +68,91 @@ final class Verifier {
             world, reception, history, new Heartbeat3Faults(world, acquisitions, heartbeat3));
   }
 
-  Coverage coverage() {
+  public Coverage coverage() {
     return guarantee.coverage().plus(new Coverage(0, 0, 0, model.checked()));
   }
 
   /** The check of the messages exchanged with a Heartbeat 3 peer. */
-  Heartbeat3Safety heartbeat3() {
+  public Heartbeat3Safety heartbeat3() {
     return heartbeat3;
   }
 
   /** The check of role notifications. */
-  RoleNotificationSafety roles() {
+  public RoleNotificationSafety roles() {
     return roles;
   }
 
-  OutsideWorld outside() {
+  public OutsideWorld outside() {
     return outside;
   }
 
-  AdminSafety admin() {
+  public AdminSafety admin() {
     return admin;
   }
 
-  RequiredCheckSafety requiredChecks() {
+  public RequiredCheckSafety requiredChecks() {
     return requiredChecks;
   }
 
-  OutdatedNodeCheck outdatedNodes() {
+  public OutdatedNodeCheck outdatedNodes() {
     return outdatedNodes;
   }
 
-  ModelConformance model() {
+  public ModelConformance model() {
     return model;
   }
 
-  VerdictCheck verdicts() {
+  public VerdictCheck verdicts() {
     return verdicts;
   }
 
-  FenceSafety fence() {
+  public FenceSafety fence() {
     return fence;
   }
 
-  StallSafety stalls() {
+  public StallSafety stalls() {
     return stalls;
   }
 
-  ActivityHistory history() {
+  public ActivityHistory history() {
     return history;
   }
 
   /** Passes every operation from now on to the consumer. */
-  void observe(Consumer<Operation> consumer) {
+  public void observe(Consumer<Operation> consumer) {
     observer = consumer;
   }
 
   // ---- events ----
 
-  void onOperation(Operation operation) {
+  public void onOperation(Operation operation) {
     observer.accept(operation);
   }
 
   /** A new heartbeat was sent. */
-  void onHeartbeatSent(Machine from, long heartbeat) {
+  public void onHeartbeatSent(Machine from, long heartbeat) {
     reception.onHeartbeatSent(from, heartbeat);
   }
 
   /** A heartbeat reached a host, on which no daemon need run. */
-  void onHeartbeatReachedHost(Machine host, int from, long heartbeat) {
+  public void onHeartbeatReachedHost(Machine host, int from, long heartbeat) {
     reception.onHeartbeatReachedHost(host, world.machines().get(from), heartbeat);
   }
 
   /** A heartbeat reached a daemon. */
-  void onHeartbeatReceived(Machine by, int from, long heartbeat) {
+  public void onHeartbeatReceived(Machine by, int from, long heartbeat) {
     reception.onHeartbeatReceived(by, world.machines().get(from), heartbeat);
     outdatedNodes.onHeartbeatReceived(by, world.machines().get(from));
   }
 
-  void onDaemonStarted(Machine machine) {
+  public void onDaemonStarted(Machine machine) {
     reception.onDaemonStarted(machine);
     history.onDaemonStarted(machine);
     history.recordDaemonState(machine);
     world.trace(machine.name(), "daemon starts");
   }
 
-  void onScriptLaunched(
+  public void onScriptLaunched(
       Machine machine, GroupName group, ResourceSlot slot, Verb verb, boolean onlyOne) {
     if (!isRestoringAddress(machine, group)) {
       acquisitions.onScriptLaunched(
@@ -166,7 +166,8 @@ final class Verifier {
   }
 
   /** The repeated start of a cloud address obeys the rules of a start, but acquires nothing. */
-  void onReclaimLaunched(Machine machine, GroupName group, ResourceSlot slot, boolean onlyOne) {
+  public void onReclaimLaunched(
+      Machine machine, GroupName group, ResourceSlot slot, boolean onlyOne) {
     checkLaunch(machine, group, slot, Verb.START, onlyOne);
   }
 
@@ -207,7 +208,7 @@ final class Verifier {
   }
 
   /** Unlike other scripts, this check excuses no delay and begins no acquisition. */
-  void onStrayCheckLaunched(Machine machine, ResourceSlot slot, boolean onlyOne) {
+  public void onStrayCheckLaunched(Machine machine, ResourceSlot slot, boolean onlyOne) {
     require(onlyOne, "%s: two scripts of %s at once", machine.name(), slot.group());
     admin.onScriptLaunched(machine, slot.group(), slot, Verb.STATUS);
   }
@@ -230,7 +231,7 @@ final class Verifier {
     return world.machines().stream().mapToLong(of -> reception.sinceAlive(by, of)).toArray();
   }
 
-  void onResourceChanged(Machine machine, ResourceSlot slot, boolean on) {
+  public void onResourceChanged(Machine machine, ResourceSlot slot, boolean on) {
     GroupName group = slot.group();
     int index = slot.index();
     world.trace(machine.name(), group + "[" + index + "] " + (on ? "runs" : "stopped"));
@@ -272,32 +273,32 @@ final class Verifier {
    *
    * @param present the machines that should run everything; the others run nothing
    */
-  Optional<String> unmetCondition(List<Machine> present) {
+  public Optional<String> unmetCondition(List<Machine> present) {
     return liveness.unmetCondition(present).or(roles::findMismatch);
   }
 
-  Reception reception() {
+  public Reception reception() {
     return reception;
   }
 
   /** The time since a heartbeat of the peer last reached that machine's daemon. */
-  long silence(Machine by, Machine peer) {
+  public long silence(Machine by, Machine peer) {
     return reception.silence(by, peer);
   }
 
   /** When a resource of the group was last started on the machine; 0 if never. */
-  long startedAt(Machine machine, GroupName group) {
+  public long startedAt(Machine machine, GroupName group) {
     return acquisitions.startedAt(Acquisitions.key(machine, group));
   }
 
   /** Checks for states that must not persist; called once per keepalive interval. */
-  void audit() {
+  public void audit() {
     world.machines().forEach(majority::audit);
     world.machines().forEach(tiebreak::audit);
     world.machines().forEach(deadInterfaces::audit);
   }
 
-  static void require(boolean holds, String format, Object... values) {
+  public static void require(boolean holds, String format, Object... values) {
     if (!holds) {
       throw new Violation(format.formatted(values));
     }

@@ -1,10 +1,10 @@
 package heartbeat4j.sim;
 
 /** Thrown when a safety or liveness check of the simulator fails. */
-final class Violation extends RuntimeException {
+public final class Violation extends RuntimeException {
   private static final long serialVersionUID = 1;
 
-  Violation(String text) {
+  public Violation(String text) {
     super(text);
   }
 }

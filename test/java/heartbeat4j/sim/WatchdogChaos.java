@@ -7,7 +7,7 @@ import java.util.Random;
  * Disturbs the watchdog of a self-fencing node while resources are active there: it fails for a
  * time, refuses some feeds, or delays one.
  */
-final class WatchdogChaos {
+public final class WatchdogChaos {
   /** One run with self-fencing in this many has the fault. */
   private static final int ONE_IN = 2;
 
@@ -18,12 +18,12 @@ final class WatchdogChaos {
   private final Random random;
   private boolean healed;
 
-  WatchdogChaos(World world, long seed) {
+  public WatchdogChaos(World world, long seed) {
     this.world = world;
     this.random = new Random(seed * 0x9E3779B97F4A7C15L + 73);
   }
 
-  void begin() {
+  public void begin() {
     if (random.nextInt(ONE_IN) == 0 && Row.of(world) == Row.WATCHDOG) {
       world.scheduler().repeatRandomly(random, 5 * deadtime(), () -> !healed, this::fail);
     }
@@ -75,7 +75,7 @@ final class WatchdogChaos {
         .schedule(random.nextLong(6 * deadtime()), () -> owner.watchdog().setBroken(false));
   }
 
-  void heal() {
+  public void heal() {
     healed = true;
     world.machines().forEach(machine -> machine.watchdog().repair());
   }

@@ -44,9 +44,9 @@ import java.util.function.Consumer;
  * One simulated cluster: its machines, network, clock, configuration and verifier. All its
  * behaviour follows from one seed.
  */
-final class World {
+public final class World {
   /** The transcript consumer that discards everything, so that no lines are formatted. */
-  static final Consumer<String> NO_TRANSCRIPT = _ -> {};
+  public static final Consumer<String> NO_TRANSCRIPT = _ -> {};
 
   private static final long WALL_START = 1_800_000_000L;
   private static final EncodingOptions ENCODING_OPTIONS =
@@ -100,7 +100,7 @@ final class World {
   private final GroupMoves[] moves;
   private Optional<Row> row = Optional.empty();
 
-  World(
+  public World(
       Random random,
       Faults faults,
       Timing timing,
@@ -133,13 +133,13 @@ final class World {
   }
 
   /** A line of haresources: its nodes, separated by commas, and its resources. */
-  static Group group(String nodes, String... resources) {
+  public static Group group(String nodes, String... resources) {
     List<NodeName> order = Arrays.stream(nodes.split(",")).map(NodeName::of).toList();
     List<Resource> parsed = Arrays.stream(resources).map(Resource::parse).toList();
     return new Group(new GroupName(resources[0]), order, parsed);
   }
 
-  EngineConfig engineConfig(int index) {
+  public EngineConfig engineConfig(int index) {
     Timing own = machines.get(index).watchdog().timing();
     if (sabotage == Sabotage.DEADTIME_IS_HALVED) {
       own =
@@ -203,7 +203,7 @@ final class World {
   }
 
   /** Sets the guarantee to check where the machines have files of their own: the weakest. */
-  void setRow(Row weakest) {
+  public void setRow(Row weakest) {
     row = Optional.of(weakest);
   }
 
@@ -212,22 +212,22 @@ final class World {
   }
 
   /** Writes {@code self_fence watchdog} into every ha.cf, or removes it. */
-  void setSelfFence(boolean on) {
+  public void setSelfFence(boolean on) {
     machines.forEach(machine -> machine.watchdog().configure(on));
   }
 
   /** Configures ping nodes before any daemon starts; in legacy mode ipfail does nothing. */
-  void setPingNodes(String... pingNodes) {
+  public void setPingNodes(String... pingNodes) {
     List<NodeName> watched = Arrays.stream(pingNodes).map(NodeName::of).toList();
     pings = new SimulatedPings(this, watched, !watched.isEmpty() && failback() != Failback.LEGACY);
   }
 
-  SimulatedPings pings() {
+  public SimulatedPings pings() {
     return pings;
   }
 
   /** The first node's auto_failback; only a mixed pair can have different settings. */
-  Failback failback() {
+  public Failback failback() {
     return clusterSetup.failbacks().getFirst();
   }
 
@@ -236,22 +236,22 @@ final class World {
     return new FenceRules(rules.device(), rules.stopFailure(), waitForAll);
   }
 
-  void setWaitForAll(boolean on) {
+  public void setWaitForAll(boolean on) {
     waitForAll = on;
   }
 
   /** Gives every machine a fence device that powers off its peers. */
-  void installFences(SimulatedFences.Quality quality, Random random) {
+  public void installFences(SimulatedFences.Quality quality, Random random) {
     fences = Optional.of(new SimulatedFences(this, quality, random));
   }
 
   /** Sets the address lease; called before any daemon starts. */
-  void setLease(AddressLease ordered) {
+  public void setLease(AddressLease ordered) {
     lease = ordered;
   }
 
   /** Sets whether heartbeat4j sends ARP probes; called before any daemon starts. */
-  void setProbesAddresses(boolean ordered) {
+  public void setProbesAddresses(boolean ordered) {
     probesAddresses = ordered && !sabotage.isMaskedByProbes();
   }
 
@@ -263,17 +263,17 @@ final class World {
   }
 
   /** Whether the machine's daemon adds, queries and removes the resource without a script. */
-  boolean isBuiltIn(Machine machine, Resource resource) {
+  public boolean isBuiltIn(Machine machine, Resource resource) {
     return kind(machine.index()) == NodeProgram.Kind.OURS && resource.script().equals("IPaddr");
   }
 
   /** Makes each daemon start pick this release or an earlier one at random. */
-  void randomizeReleases(Random random) {
+  public void randomizeReleases(Random random) {
     versions = Optional.of(random);
   }
 
   /** Selects the release of the next daemon: this one, or one with the Heartbeat 3 protocol. */
-  void install(Machine machine, boolean current) {
+  public void install(Machine machine, boolean current) {
     moves[machine.index()] = current ? clusterSetup.moves() : GroupMoves.AS_HEARTBEAT;
   }
 
@@ -283,116 +283,116 @@ final class World {
   }
 
   /** Whether some node uses, or may have used, the Heartbeat 3 protocol of resource sets. */
-  boolean mayUseHeartbeat3Protocol() {
+  public boolean mayUseHeartbeat3Protocol() {
     return clusterSetup.hasHeartbeat3()
         || versions.isPresent()
         || clusterSetup.moves() == GroupMoves.AS_HEARTBEAT;
   }
 
   /** Whether each group moves independently, even in a pair. */
-  boolean movesGroupsAlone() {
+  public boolean movesGroupsAlone() {
     return !clusterSetup.hasHeartbeat3()
         && moves[0] == GroupMoves.ALONE
         && moves[1] == GroupMoves.ALONE;
   }
 
   /** Sets flap damping; called before any daemon starts. */
-  void setFlaps(FlapLimit ordered) {
+  public void setFlaps(FlapLimit ordered) {
     flaps = ordered;
   }
 
   /** Sets script timeouts and retries; called before any daemon starts. */
-  void setLimits(ScriptLimits configured) {
+  public void setLimits(ScriptLimits configured) {
     limits = configured;
   }
 
-  ScriptLimits limits() {
+  public ScriptLimits limits() {
     return limits;
   }
 
-  FlapLimit flaps() {
+  public FlapLimit flaps() {
     return flaps;
   }
 
   /** Configures health checks; called before any daemon starts. */
-  void setHealthChecks(HealthRules rules, long interval) {
+  public void setHealthChecks(HealthRules rules, long interval) {
     checks = new SimulatedChecks(this, rules, interval);
     checks.begin();
   }
 
-  SimulatedChecks checks() {
+  public SimulatedChecks checks() {
     return checks;
   }
 
   /** Sets the tie-breaker; called before any daemon starts. */
-  void setTiebreaker(Tiebreaker ordered) {
+  public void setTiebreaker(Tiebreaker ordered) {
     tiebreaker = ordered;
   }
 
-  Tiebreaker tiebreaker() {
+  public Tiebreaker tiebreaker() {
     return tiebreaker;
   }
 
   /** How long a node that reaches neither its peer nor a tie-breaker may keep its groups. */
-  long tiebreakHoldNanos() {
+  public long tiebreakHoldNanos() {
     return engineConfig(0).policy().voteHoldTime().toNanos();
   }
 
   /** The lease in seconds, if ha.cf sets a fixed one. */
-  OptionalInt fixedLeaseSeconds() {
+  public OptionalInt fixedLeaseSeconds() {
     return lease instanceof AddressLease.Fixed(int seconds)
         ? OptionalInt.of(seconds)
         : OptionalInt.empty();
   }
 
-  Optional<SimulatedFences> fences() {
+  public Optional<SimulatedFences> fences() {
     return fences;
   }
 
-  void whenFenced(Consumer<Machine> what) {
+  public void whenFenced(Consumer<Machine> what) {
     whenFenced = what;
   }
 
-  void onFenced(Machine machine) {
+  public void onFenced(Machine machine) {
     whenFenced.accept(machine);
   }
 
-  Forger forger() {
+  public Forger forger() {
     return new Forger(keyring, ENCODING_OPTIONS);
   }
 
-  SimulatedScheduler scheduler() {
+  public SimulatedScheduler scheduler() {
     return scheduler;
   }
 
-  long now() {
+  public long now() {
     return scheduler.now();
   }
 
-  long wallSeconds() {
+  public long wallSeconds() {
     return WALL_START + now() / Time.SECOND;
   }
 
-  List<Machine> machines() {
+  public List<Machine> machines() {
     return machines;
   }
 
   /** The peer of a machine in a pair. */
-  Machine other(Machine machine) {
+  public Machine other(Machine machine) {
     Verifier.require(machines.size() == 2, "%d machines are no pair", machines.size());
     return machines.get(1 - machine.index());
   }
 
-  List<Machine> others(Machine machine) {
+  public List<Machine> others(Machine machine) {
     return machines.stream().filter(other -> other != machine).toList();
   }
 
-  Machine machine(NodeName name) {
+  public Machine machine(NodeName name) {
     return machines.get(names.indexOf(name));
   }
 
   /** The newest haresources; some machines may still have an older one. */
-  List<Group> groups() {
+  public List<Group> groups() {
     return groups;
   }
 
@@ -409,17 +409,17 @@ final class World {
   }
 
   /** The groups whose line has named the resource in any haresources. */
-  Set<GroupName> groupsEverWith(ResourceKey resource) {
+  public Set<GroupName> groupsEverWith(ResourceKey resource) {
     return groupsByResource.getOrDefault(resource, Set.of());
   }
 
   /** The newest haresources that names the resource; a removed one may still start or run. */
-  List<Group> newestFileWith(Resource resource) {
+  public List<Group> newestFileWith(Resource resource) {
     return newestFiles.getOrDefault(resource, groups);
   }
 
   /** Every line that any haresources has had, newest first. */
-  List<Group> allLines() {
+  public List<Group> allLines() {
     return allLines;
   }
 
@@ -428,7 +428,7 @@ final class World {
    * at its only node. Lines with a common address all follow the one whose node has the lowest
    * name.
    */
-  List<Machine> eligibleOwners(Group line) {
+  public List<Machine> eligibleOwners(Group line) {
     Group group = leader(line);
     List<Machine> order = new ArrayList<>(group.order().stream().map(this::machine).toList());
     for (int i = 1; i < machines.size() && group.order().size() == 1; i++) {
@@ -452,7 +452,7 @@ final class World {
         .anyMatch(it -> other.resources().stream().anyMatch(it::isSameAs));
   }
 
-  Group group(GroupName name) {
+  public Group group(GroupName name) {
     for (Group line : allLines) {
       if (line.name().equals(name)) {
         return line;
@@ -461,54 +461,54 @@ final class World {
     throw new IllegalArgumentException("no such group: " + name);
   }
 
-  SimulatedNetwork network() {
+  public SimulatedNetwork network() {
     return network;
   }
 
-  AppliedChanges changes() {
+  public AppliedChanges changes() {
     return changes;
   }
 
-  Verifier verifier() {
+  public Verifier verifier() {
     return verifier;
   }
 
   /** Records a manual move in a run whose {@link Faults} include no operator. */
-  void recordManualMove() {
+  public void recordManualMove() {
     movedManually = true;
   }
 
   /** Whether a manual move may keep a group away from its preferred node. */
-  boolean mayHaveManualMoves() {
+  public boolean mayHaveManualMoves() {
     return movedManually || faults.operatorMean() > 0;
   }
 
-  Faults faults() {
+  public Faults faults() {
     return faults;
   }
 
   /** Applies to the daemons that start afterwards. */
-  void setPlacement(PlacementFactory factory) {
+  public void setPlacement(PlacementFactory factory) {
     placement = factory;
   }
 
-  Sabotage sabotage() {
+  public Sabotage sabotage() {
     return sabotage;
   }
 
-  ClusterSetup clusterSetup() {
+  public ClusterSetup clusterSetup() {
     return clusterSetup;
   }
 
-  NodeProgram.Kind kind(int index) {
+  public NodeProgram.Kind kind(int index) {
     return clusterSetup.kinds().get(index);
   }
 
-  Timing timing() {
+  public Timing timing() {
     return timing;
   }
 
-  int linkCount() {
+  public int linkCount() {
     return faults.links();
   }
 
@@ -517,21 +517,21 @@ final class World {
   }
 
   /** Whether the group's status script never reports "running", like many a home-made one. */
-  boolean hasUnreliableStatus(GroupName group) {
+  public boolean hasUnreliableStatus(GroupName group) {
     return unreliableStatusGroups.contains(group);
   }
 
   /** Whether the group's status script was unreliable at that time or later. */
-  boolean hadUnreliableStatusSince(GroupName group, long time) {
+  public boolean hadUnreliableStatusSince(GroupName group, long time) {
     return hasUnreliableStatus(group)
         || statusRepairedAt.getOrDefault(group, Long.MIN_VALUE) >= time;
   }
 
-  void breakStatusScript(GroupName group) {
+  public void breakStatusScript(GroupName group) {
     unreliableStatusGroups.add(group);
   }
 
-  void repairStatusScripts() {
+  public void repairStatusScripts() {
     unreliableStatusGroups.forEach(group -> statusRepairedAt.put(group, now()));
     unreliableStatusGroups.clear();
   }
@@ -555,7 +555,7 @@ final class World {
     packets++;
   }
 
-  long packets() {
+  public long packets() {
     return packets;
   }
 
@@ -564,7 +564,7 @@ final class World {
     machines.get(to).receivePacket(from, link, packet, heartbeat);
   }
 
-  void whenExited(Consumer<Machine> what) {
+  public void whenExited(Consumer<Machine> what) {
     whenExited = what;
   }
 
@@ -574,7 +574,7 @@ final class World {
 
   // ---- transcript and trace hash ----
 
-  void trace(Object who, String what) {
+  public void trace(Object who, String what) {
     for (int i = 0; i < what.length(); i++) {
       hash(what.charAt(i));
     }
@@ -588,7 +588,7 @@ final class World {
     traceHash = (traceHash ^ value) * 0x100000001b3L;
   }
 
-  long traceHash() {
+  public long traceHash() {
     return traceHash;
   }
 }
