@@ -44,7 +44,7 @@ class TidyTest {
   private static final int METHOD_LINES_MAX = 60;
   private static final int COLUMNS_MAX = 100;
 
-  /** The test packages that mirror no package of the product. */
+  /** The test packages that, with their subpackages, mirror no package of the product. */
   private static final List<String> TEST_ONLY = List.of("", "sim", "live", "vm");
 
   private static final Pattern TWO_WORDS = Pattern.compile("[A-Za-z]{2}:? [A-Za-z]{2}");
@@ -130,7 +130,7 @@ class TidyTest {
   void testPackagesMirrorThoseOfTheProduct() {
     Set<String> unmatched = packages(source -> !source.main());
     unmatched.removeAll(packages(Source::main));
-    unmatched.removeAll(TEST_ONLY);
+    unmatched.removeIf(name -> TEST_ONLY.contains(name.replaceFirst("\\..*", "")));
 
     assertEquals(Set.of(), unmatched);
   }

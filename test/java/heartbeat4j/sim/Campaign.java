@@ -1,6 +1,15 @@
 package heartbeat4j.sim;
 
 import heartbeat4j.Parallel;
+import heartbeat4j.sim.checks.Coverage;
+import heartbeat4j.sim.faults.AdminChaos;
+import heartbeat4j.sim.faults.OfflineApplyChaos;
+import heartbeat4j.sim.sabotage.Sabotage;
+import heartbeat4j.sim.trials.ReloadTrial;
+import heartbeat4j.sim.world.ClusterSetup;
+import heartbeat4j.sim.world.Row;
+import heartbeat4j.sim.world.Time;
+import heartbeat4j.sim.world.World;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;

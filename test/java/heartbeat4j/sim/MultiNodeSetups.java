@@ -3,6 +3,8 @@ package heartbeat4j.sim;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.policy.Failback;
 import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.sim.world.ClusterSetup;
+import heartbeat4j.sim.world.World;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

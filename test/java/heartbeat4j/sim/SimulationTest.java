@@ -5,6 +5,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.SkippedTests;
 import heartbeat4j.protocol.model.policy.GroupMoves;
+import heartbeat4j.sim.checks.Coverage;
+import heartbeat4j.sim.faults.DelayChaos;
+import heartbeat4j.sim.faults.OfflineApplyChaos;
+import heartbeat4j.sim.sabotage.Sabotage;
+import heartbeat4j.sim.trace.ModelStep;
+import heartbeat4j.sim.trials.ReloadTrial;
+import heartbeat4j.sim.world.ClusterSetup;
+import heartbeat4j.sim.world.Row;
+import heartbeat4j.sim.world.Time;
+import heartbeat4j.sim.world.World;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;

@@ -1,5 +1,7 @@
 package heartbeat4j.sim;
 
+import heartbeat4j.sim.trials.ReloadTrial;
+import heartbeat4j.sim.world.Row;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,5 +1,7 @@
 package heartbeat4j.sim;
 
+import heartbeat4j.sim.sabotage.Sabotage;
+import heartbeat4j.sim.world.World;
 import java.util.ArrayList;
 import java.util.List;
 

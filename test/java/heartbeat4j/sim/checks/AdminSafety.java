@@ -1,0 +1,153 @@
+package heartbeat4j.sim.checks;
+
+import static heartbeat4j.sim.checks.Verifier.require;
+
+import heartbeat4j.protocol.model.AdminSetting;
+import heartbeat4j.protocol.model.AdminSetting.Kind;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.protocol.model.resource.Verb;
+import heartbeat4j.sim.world.AdminDisk;
+import heartbeat4j.sim.world.Machine;
+import heartbeat4j.sim.world.ResourceSlot;
+import heartbeat4j.sim.world.Time;
+import heartbeat4j.sim.world.World;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Checks that a node starts nothing against an administrative setting that it has stored. A start
+ * is decided at the preceding status call, so only older settings count. Settings do not apply if a
+ * peer may use the Heartbeat 3 protocol.
+ */
+public final class AdminSafety {
+  private final World world;
+  private final Map<String, Long> lastLaunch = new TreeMap<>();
+  private final Set<String> startedByHand = new TreeSet<>();
+  private final Set<String> probedSinceManualStart = new TreeSet<>();
+  private long launches;
+  private Runnable beforeLaunch = () -> {};
+
+  AdminSafety(World world) {
+    this.world = world;
+  }
+
+  /** How many scripts have been launched on all machines. */
+  public long launches() {
+    return launches;
+  }
+
+  /** Lets a simulated operator act before any script is launched. */
+  public void beforeLaunch(Runnable operator) {
+    beforeLaunch = operator;
+  }
+
+  public void onStartedByHand(Machine machine, ResourceSlot slot) {
+    startedByHand.add(key(machine, slot));
+    probedSinceManualStart.remove(key(machine, slot));
+  }
+
+  /** An unknown status counts as a probe only once maintenance has been turned off. */
+  public void onStatusCall(Machine machine, GroupName group, ResourceSlot slot, boolean unknown) {
+    if (!wasStartedByHand(machine, slot)) {
+      return;
+    }
+    boolean inMaintenance =
+        wasInMaintenance(machine, group, world.now()) || machine.admin().isInMaintenance(slot);
+    if (!(unknown && inMaintenance)) {
+      probedSinceManualStart.add(key(machine, slot));
+    }
+  }
+
+  public boolean wasStartedByHand(Machine machine, ResourceSlot slot) {
+    return startedByHand.contains(key(machine, slot));
+  }
+
+  /** Whether an operator has started the resource, and maintenance has not ended there since. */
+  public boolean isUnknownToDaemon(Machine machine, ResourceSlot slot) {
+    return wasStartedByHand(machine, slot) && !machine.admin().read().unprobed().isEmpty();
+  }
+
+  void onScriptLaunched(Machine machine, GroupName group, ResourceSlot slot, Verb verb) {
+    beforeLaunch.run();
+    launches++;
+    if (verb == Verb.START || (verb == Verb.STOP && !isPrecautionaryStop(machine, slot))) {
+      startedByHand.remove(key(machine, slot));
+    }
+    String key = Acquisitions.key(machine, group);
+    if (verb == Verb.STATUS) {
+      lastLaunch.put(key, world.now());
+    }
+    if (verb != Verb.START
+        || world.mayUseHeartbeat3Protocol()
+        || machine.admin().activeSettings().isEmpty()) {
+      return;
+    }
+    long decided = lastLaunch.getOrDefault(key, 0L);
+    AdminDisk disk = machine.admin();
+    String target = target(machine, group);
+    // Maintenance keeps addresses up, and postpones the other two settings.
+    boolean postponed = isPinned(machine, slot.line());
+    // Maintenance cancels a waiting start, but a withdrawn address is restored without a status.
+    boolean isAddress = slot.resource().script().equals("IPaddr");
+    boolean maintenance = wasInMaintenance(machine, group, isAddress ? decided : world.now());
+    boolean disabled = disk.wasActiveBefore(Kind.DISABLED, target, decided);
+    boolean standby = disk.wasActiveBefore(Kind.STANDBY, machine.name().text(), decided);
+    require(
+        (!(maintenance || disabled) || (slot.isAddress() && postponed)) && (!standby || postponed),
+        "%s starts %s at %s s against %s",
+        machine.name(),
+        slot.resource(),
+        Time.text(world.now()),
+        disk.activeSettings());
+  }
+
+  /** One unknown status makes the daemon stop the whole line, without having found the resource. */
+  private boolean isPrecautionaryStop(Machine machine, ResourceSlot slot) {
+    return machine.scripts().hasUnknownStatus(slot.line())
+        && !probedSinceManualStart.contains(key(machine, slot));
+  }
+
+  private static boolean wasInMaintenance(Machine machine, GroupName group, long time) {
+    AdminDisk disk = machine.admin();
+    return disk.wasActiveBefore(Kind.MAINTENANCE, AdminSetting.CLUSTER, time)
+        || disk.wasActiveBefore(Kind.MAINTENANCE, target(machine, group), time);
+  }
+
+  private static String key(Machine machine, ResourceSlot slot) {
+    return machine.name() + " " + slot.id();
+  }
+
+  private static String target(Machine machine, GroupName group) {
+    String first = Resource.parse(group.text()).key().what();
+    long lines =
+        machine.groups().stream().filter(it -> new ResourceSlot(it, 0).id().equals(first)).count();
+    return lines > 1 ? "=" + group : first;
+  }
+
+  /** Whether the line, or one that may move with it, is in maintenance or not yet probed. */
+  private static boolean isPinned(Machine machine, Group line) {
+    List<GroupName> unmanaged =
+        machine.status().map(status -> status.admin().unmanaged()).orElse(List.of());
+    List<Group> linked = new ArrayList<>(List.of(line));
+    for (int i = 0; i < linked.size(); i++) {
+      for (Group other : machine.groups()) {
+        if (!linked.contains(other) && mayMoveTogether(linked.get(i), other)) {
+          linked.add(other);
+        }
+      }
+    }
+    return linked.stream().map(Group::name).anyMatch(unmanaged::contains);
+  }
+
+  private static boolean mayMoveTogether(Group one, Group other) {
+    return one.preferredNode().equals(other.preferredNode())
+        || !Collections.disjoint(one.resources(), other.resources());
+  }
+}

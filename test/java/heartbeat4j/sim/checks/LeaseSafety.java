@@ -1,0 +1,66 @@
+package heartbeat4j.sim.checks;
+
+import static heartbeat4j.sim.checks.Verifier.require;
+
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.sim.world.Machine;
+import heartbeat4j.sim.world.NodeProgram;
+import heartbeat4j.sim.world.ResourceSlot;
+import heartbeat4j.sim.world.Time;
+import heartbeat4j.sim.world.World;
+import java.util.function.ToLongBiFunction;
+
+/**
+ * Checks that the leased virtual IPs of a stalled or dead daemon expire before another node adds
+ * them. There are two main exemptions: heartbeats were lost for so long beforehand that the other
+ * node could not know when the lease ends; or the daemon restarted during the takeover, renewed the
+ * lease once more, and died.
+ */
+final class LeaseSafety {
+  private final World world;
+  private final Acquisitions acquisitions;
+  private final ToLongBiFunction<Machine, Machine> silence;
+
+  /**
+   * Creates the check for one simulated cluster.
+   *
+   * @param silence how long the first machine has had no evidence that the second is alive
+   */
+  LeaseSafety(World world, Acquisitions acquisitions, ToLongBiFunction<Machine, Machine> silence) {
+    this.world = world;
+    this.acquisitions = acquisitions;
+    this.silence = silence;
+  }
+
+  /** Called when {@code taker} has activated a resource that {@code owner} still has. */
+  void onOverlap(Machine taker, Machine owner, ResourceSlot slot) {
+    GroupName group = slot.group();
+    boolean leased =
+        world.kind(owner.index()) == NodeProgram.Kind.OURS && owner.leases().isInForce();
+    boolean address = slot.isAddress();
+    if (!address || !leased || owner.isResponsive() || world.hasUnreliableStatus(group)) {
+      return;
+    }
+    // The kernel's clock stops in a suspend, and no daemon is left to remove the address.
+    if (!owner.daemonRuns() && owner.suspendedAt() >= owner.leases().lastBeat()) {
+      return;
+    }
+    if (owner.startedAt() > acquisitions.beganAt(Acquisitions.key(taker, group))) {
+      return;
+    }
+    long deadtime = world.timing().deadtime().toNanos();
+    long silent = silence.applyAsLong(taker, owner);
+    // A Heartbeat 3 that has stalled takes over before it reads its queued packets.
+    boolean hasty = world.kind(taker.index()) == NodeProgram.Kind.C && silent < deadtime * 0.998;
+    long spare = Math.max(0, deadtime - owner.leases().expiryNanosMax());
+    long lost = owner.leases().lastBeat() - (world.now() - silent);
+    // A VM pause prolongs the lease by its length, and neither node can know.
+    require(
+        hasty || lost + owner.leases().frozenSinceLastBeat() > spare,
+        "%s runs on %s at %s s while %s, which stands still, has it until its lease ends",
+        group,
+        taker.name(),
+        Time.text(world.now()),
+        owner.name());
+  }
+}

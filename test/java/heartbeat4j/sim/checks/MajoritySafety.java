@@ -1,0 +1,145 @@
+package heartbeat4j.sim.checks;
+
+import static heartbeat4j.sim.checks.Verifier.require;
+
+import heartbeat4j.protocol.model.policy.Timing;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.resource.Verb;
+import heartbeat4j.sim.world.Machine;
+import heartbeat4j.sim.world.Row;
+import heartbeat4j.sim.world.Time;
+import heartbeat4j.sim.world.World;
+import java.util.function.ToLongBiFunction;
+
+/**
+ * Checks that, with more than two nodes, only a node that receives heartbeats from a majority
+ * starts or keeps a group, and that a witness starts nothing.
+ */
+public final class MajoritySafety {
+  /** The fraction of the vote timeout after which an owner without a majority must be stopping. */
+  private static final double STOPS_EARLIER = 0.5;
+
+  /** A vote outlives a few lost heartbeats, however short deadtime is. */
+  private static final int BEATS_MIN = 8;
+
+  /** Allows for clock drift. */
+  private static final double DRIFT_FACTOR = 0.998;
+
+  private final World world;
+
+  private final ActivityHistory history;
+  private final ToLongBiFunction<Machine, Machine> silence;
+
+  MajoritySafety(World world, ActivityHistory history, ToLongBiFunction<Machine, Machine> silence) {
+
+    this.world = world;
+
+    this.history = history;
+    this.silence = silence;
+  }
+
+  void onScriptLaunched(Machine machine, GroupName group, Verb verb) {
+    if (verb != Verb.START || !world.clusterSetup().isMultiNode()) {
+      return;
+    }
+    require(
+        machine
+            .loadedFile()
+            .map(it -> it.owners().contains(machine.name()))
+            .orElse(!world.clusterSetup().isWitness(machine.index())),
+        "%s is a witness and starts %s",
+        machine.name(),
+        group);
+    requireMajority(machine, group);
+    world.others(machine).forEach(other -> requireNoOtherOwner(machine, other, group));
+  }
+
+  /** Even where nothing runs twice, two daemons must not both count a group as their own. */
+  private void requireNoOtherOwner(Machine taker, Machine other, GroupName group) {
+    long since = world.now() - voteTimeout();
+    boolean allowed =
+        Row.of(world) != Row.FENCING
+            && (Row.of(world) == Row.PLAIN
+                || history.wasFrozen(taker, since)
+                || history.wasFrozen(other, since));
+    require(
+        allowed || !other.isResponsive() || !claims(other, group),
+        "%s starts %s at %s s while %s claims it",
+        taker.name(),
+        group,
+        Time.text(world.now()),
+        other.name());
+  }
+
+  private static boolean claims(Machine machine, GroupName group) {
+    return machine.status().stream()
+        .flatMap(status -> status.groups().stream())
+        .anyMatch(view -> view.name().equals(group) && view.claimed());
+  }
+
+  private void requireMajority(Machine machine, GroupName group) {
+    long limit = (long) (voteTimeout() / DRIFT_FACTOR) + keepalive();
+    long reached = countReachable(machine, limit);
+    // A frozen machine cannot know how old its votes are.
+    require(
+        hasQuorum(machine, reached) || history.wasFrozen(machine, world.now() - limit),
+        "%s starts %s at %s s, and has heard only %d of %d within deadtime",
+        machine.name(),
+        group,
+        Time.text(world.now()),
+        reached - 1,
+        world.machines().size() - 1);
+  }
+
+  /** Fails if the machine has long been without a majority and is not stopping its groups. */
+  void audit(Machine machine) {
+    if (!machine.isResponsive() || !world.clusterSetup().isMultiNode()) {
+      return;
+    }
+    long limit = (long) (voteTimeout() * STOPS_EARLIER / DRIFT_FACTOR) + 2 * keepalive();
+    long from = world.now() - limit;
+    boolean majority = hasQuorum(machine, countReachable(machine, limit));
+    if (majority || history.wasUnresponsive(machine, from, world.now())) {
+      return;
+    }
+    for (Group group : world.groups()) {
+      GroupName name = group.name();
+      boolean stops = history.isReleasing(machine, group, world.now());
+      require(
+          !machine.scripts().runsAny(name) || stops,
+          "%s keeps %s at %s s, without a majority for %s s",
+          machine.name(),
+          name,
+          Time.text(world.now()),
+          Time.text(limit));
+    }
+  }
+
+  private boolean hasQuorum(Machine machine, long reached) {
+    return machine
+        .loadedFile()
+        .map(it -> !it.members().quorum() || reached * 2 > it.nodes().size())
+        .orElse(!world.clusterSetup().quorum() || reached * 2 > world.machines().size());
+  }
+
+  private long countReachable(Machine machine, long limit) {
+    return world.machines().stream()
+        .filter(m -> machine.loadedFile().map(it -> it.nodes().contains(m.name())).orElse(true))
+        .filter(m -> m == machine || silence.applyAsLong(machine, m) <= limit)
+        .count();
+  }
+
+  /** How long an owner must be silent before votes for it expire; at least eight keepalives. */
+  public static long voteTimeout(Timing timing) {
+    return Math.max(timing.deadtime().toNanos(), BEATS_MIN * timing.keepalive().toNanos());
+  }
+
+  private long voteTimeout() {
+    return voteTimeout(world.timing());
+  }
+
+  private long keepalive() {
+    return world.timing().keepalive().toNanos();
+  }
+}

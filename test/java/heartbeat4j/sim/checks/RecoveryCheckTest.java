@@ -1,0 +1,123 @@
+package heartbeat4j.sim.checks;
+
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import heartbeat4j.sim.scenarios.Scenario;
+import org.junit.jupiter.api.Test;
+
+/** Tests that the {@link DocumentedWaits} excuse an outage only while their causes last. */
+class RecoveryCheckTest {
+  @Test
+  void serviceThatStaysDownAfterItsStatusScriptHasLiedIsAViolation() {
+    assertViolation(
+        "row PLAIN: web is still down",
+        """
+                nodes alice
+                group alice web
+                monitor web 1 1 1
+                > start alice
+                > run 15s
+                > lie web
+                > die web on alice
+                > run 5s
+                > pause alice
+                > expect-recovery
+                > run 30s
+                """);
+  }
+
+  @Test
+  void addressThatAnAbsentNodeKeepsWithoutStoppingItIsAViolation() {
+    assertViolation(
+        "row PLAIN: 192.0.2.10 is still down",
+        """
+                nodes alice bob carol
+                quorum off
+                group alice 192.0.2.10 web
+                > start alice
+                > start bob
+                > start carol
+                > run 5s
+                > crash alice
+                > isolate alice
+                > expect-recovery
+                > start alice
+                > run 30s
+                """);
+  }
+
+  @Test
+  void flappingGroupWhoseFailedStartIsNotRetriedIsAViolation() {
+    assertViolation(
+        "row PLAIN: web is still down",
+        """
+                nodes alice bob
+                auto_failback off
+                flap_damping 2 300
+                group alice web
+                > start alice
+                > start bob
+                > run 3s
+                > move web bob on alice
+                > run 1s
+                > move web alice on alice
+                > run 1s
+                > fail web on bob start 1
+                > move web bob on alice
+                > run 1s
+                > expect-recovery
+                > run 50s
+                > pause alice
+                > pause bob
+                > run 40s
+                """);
+  }
+
+  @Test
+  void crashedServiceThatIsNotRestartedAfterItsStatusWorksAgainIsAViolation() {
+    assertViolation(
+        "row PLAIN: web is still down",
+        """
+                nodes alice
+                group alice web
+                monitor web 10 3 1
+                > start alice
+                > run 5s
+                > die web on alice
+                > fail web on alice status 1
+                > expect-recovery
+                > run 10s
+                > pause alice
+                > run 50s
+                """);
+  }
+
+  @Test
+  void failedStatusCallsOfAnotherGroupDoNotExcuseACrashedService() {
+    assertViolation(
+        "row PLAIN: web is still down",
+        """
+                nodes alice
+                group alice web
+                group alice mail
+                monitor web 10 3 1
+                monitor mail 1 3 1
+                > start alice
+                > run 5s
+                > die web on alice
+                > expect-recovery
+                > run 18s
+                > fail mail on alice status 1
+                > run 2s
+                > pause alice
+                > run 40s
+                """);
+  }
+
+  private static void assertViolation(String expected, String scenario) {
+    String message =
+        assertThrows(Violation.class, () -> Scenario.play(scenario.lines().toList())).getMessage();
+    assertTrue(message.startsWith(expected), message);
+  }
+}

@@ -1,0 +1,250 @@
+package heartbeat4j.sim.checks;
+
+import static heartbeat4j.sim.checks.Verifier.require;
+
+import heartbeat4j.protocol.model.AdminSetting;
+import heartbeat4j.protocol.model.policy.Monitor;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.status.StatusDocument;
+import heartbeat4j.protocol.model.status.StatusProblem;
+import heartbeat4j.protocol.model.status.StatusProblems;
+import heartbeat4j.protocol.model.status.StatusProblems.Verdict;
+import heartbeat4j.sim.world.Machine;
+import heartbeat4j.sim.world.NodeProgram;
+import heartbeat4j.sim.world.SimulatedScripts;
+import heartbeat4j.sim.world.Time;
+import heartbeat4j.sim.world.Verdicts;
+import heartbeat4j.sim.world.World;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * Compares each node's verdict with what the hosts really run. When a group has not run exactly
+ * once for longer than the manual allows, no node may report OK; if all nodes have been in contact
+ * with the same files and version, each must report the group as critical. In a settled, healthy
+ * cluster no node may report a problem. A service that fails its application check does not count
+ * as running.
+ *
+ * <p>A group is not checked while its status script lies, while one of its services has crashed
+ * without a monitor, while a node runs Heartbeat 3, or while an operator has disabled any group.
+ */
+public final class VerdictCheck {
+  private static final long TRANSITION_MAX = 30 * Time.SECOND;
+  private static final long SAMPLE_INTERVAL = 5 * Time.SECOND;
+
+  private final World world;
+  private final Reception reception;
+  private final ActivityHistory history;
+  private final StrayStorageCheck strayStorage;
+
+  /** Since when each line has not run exactly once. */
+  private final Map<Group, Long> wrongSince = new LinkedHashMap<>();
+
+  private record Observation(int machine, Group line) {}
+
+  /** When the only fault of a line was last a second copy that the machine could not notice. */
+  private final Map<Observation, Long> unnoticeableAt = new HashMap<>();
+
+  /** When the nodes last had different files or settings, or one of them was absent. */
+  private long dividedAt;
+
+  VerdictCheck(World world, Reception reception, ActivityHistory history) {
+    this.world = world;
+    this.reception = reception;
+    this.history = history;
+    this.strayStorage = new StrayStorageCheck(world);
+    world.scheduler().schedule(SAMPLE_INTERVAL, this::sample);
+  }
+
+  /** Called when a resource starts or stops, so that no recovery falls between two samples. */
+  public void resourcesChanged() {
+    wrongSince.keySet().retainAll(world.groups());
+    wrongSince.keySet().removeIf(this::runsOnce);
+  }
+
+  /** Called when a node stores its settings, so that no disabling falls between two samples. */
+  public void settingsChanged() {
+    if (world.machines().stream().anyMatch(VerdictCheck::hasDisabledGroup)) {
+      wrongSince.clear();
+    }
+  }
+
+  private static boolean hasDisabledGroup(Machine machine) {
+    return machine.admin().activeSettings().stream()
+        .anyMatch(it -> it.kind() == AdminSetting.Kind.DISABLED);
+  }
+
+  private boolean runsOnce(Group line) {
+    return runsOnceOn(world.machines(), line);
+  }
+
+  private static boolean runsOnceOn(List<Machine> machines, Group line) {
+    List<SimulatedScripts> hosts = machines.stream().map(Machine::scripts).toList();
+    return hosts.stream().anyMatch(it -> it.runsAll(line.name()) && !it.failsApplicationCheck(line))
+        && hosts.stream().filter(it -> it.runsAny(line.name())).count() <= 1;
+  }
+
+  private void sample() {
+    resourcesChanged();
+    strayStorage.sample();
+    if (!world.machines().stream().allMatch(this::isInStep)) {
+      dividedAt = world.now();
+    }
+    for (Group line : world.groups()) {
+      if (runsOnce(line) || isExempt(line)) {
+        wrongSince.remove(line);
+        continue;
+      }
+      world.machines().forEach(machine -> recordUnnoticeableCopy(machine, line));
+      if (wrongSince.computeIfAbsent(line, _ -> world.now()) < world.now() - bound(line)) {
+        world.machines().forEach(machine -> requireAlarm(machine, line));
+      }
+    }
+    world.scheduler().schedule(SAMPLE_INTERVAL, this::sample);
+  }
+
+  private void recordUnnoticeableCopy(Machine machine, Group line) {
+    long deadtime = world.timing().deadtime().toNanos();
+    List<Machine> inContact =
+        world.machines().stream()
+            .filter(it -> it.equals(machine) || reception.silence(machine, it) < deadtime)
+            .toList();
+    if (runsOnceOn(inContact, line)) {
+      unnoticeableAt.put(new Observation(machine.index(), line), world.now());
+    }
+  }
+
+  /** While the node with that copy is still silent, its absence is reason enough for an alarm. */
+  private boolean hasBecomeNoticeableSince(Machine machine, Group line, long since) {
+    long last = unnoticeableAt.getOrDefault(new Observation(machine.index(), line), Long.MIN_VALUE);
+    return last >= since && last < world.now();
+  }
+
+  private boolean isInStep(Machine machine) {
+    return machine.isResponsive()
+        && machine.groups().equals(world.groups())
+        && machine.admin().read().unprobed().isEmpty()
+        && machine.admin().activeSettings().isEmpty();
+  }
+
+  private boolean isExempt(Group line) {
+    if (world.hasUnreliableStatus(line.name())) {
+      return true;
+    }
+    boolean monitored = monitors(line).findAny().isPresent();
+    for (Machine machine : world.machines()) {
+      boolean heartbeat3 =
+          world.kind(machine.index()) == NodeProgram.Kind.C && machine.daemonRuns();
+      if (hasDisabledGroup(machine)
+          || heartbeat3
+          || (!monitored && machine.scripts().hasCrashedSince(line.name(), 0))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private Stream<Monitor> monitors(Group line) {
+    return world.checks().rules().monitors().stream().filter(it -> it.group().equals(line.name()));
+  }
+
+  /** The time for a transition, for detecting a failure, and for the report to reach a peer. */
+  private long bound(Group line) {
+    long detection =
+        monitors(line)
+            .mapToLong(it -> it.interval().plus(it.timeout()).plus(it.grace()).toNanos())
+            .max()
+            .orElse(0);
+    return TRANSITION_MAX + detection + 2 * world.timing().deadtime().toNanos() + 2 * Time.SECOND;
+  }
+
+  private void requireAlarm(Machine machine, Group line) {
+    long since = world.now() - bound(line);
+    if (!hasRunSince(machine, since)
+        || !machine.groups().contains(line)
+        || hasBecomeNoticeableSince(machine, line, since)) {
+      return;
+    }
+    StatusDocument document = Verdicts.document(machine).orElseThrow();
+    StatusProblems problems = StatusProblems.of(document);
+    Verdict ofGroup =
+        problems.forGroup(document, document.findGroup(line.name().text()).orElseThrow()).verdict();
+    require(
+        allInContactSince(since) ? ofGroup == Verdict.CRITICAL : problems.verdict() != Verdict.OK,
+        "%s reports %s at %s s, but %s has not run exactly once since %s s",
+        machine.name(),
+        ofGroup,
+        Time.text(world.now()),
+        line.name(),
+        Time.text(wrongSince.get(line)));
+  }
+
+  private boolean hasRunSince(Machine machine, long since) {
+    return machine.isResponsive()
+        && machine.generationStartedAt() < since
+        && !history.wasUnresponsive(machine, since, world.now());
+  }
+
+  private boolean allInContactSince(long since) {
+    return dividedAt < since
+        && world.machines().stream()
+            .allMatch(
+                one ->
+                    hasRunSince(one, since)
+                        && world.others(one).stream()
+                            .noneMatch(other -> reception.hasTimedOutSince(one, other, since)));
+  }
+
+  /** Call when all nodes have been in contact for a while: each names exactly the outdated ones. */
+  public void requireWarningAboutOutdatedNodes() {
+    List<String> outdated =
+        world.machines().stream()
+            .filter(world.changes()::isOutdated)
+            .map(it -> it.name().text())
+            .toList();
+    for (Machine machine : world.machines()) {
+      List<String> reported = List.copyOf(Verdicts.subjectsOf(machine, "node_outdated"));
+      require(
+          reported.equals(outdated),
+          "%s reports %s as outdated at %s s, instead of %s",
+          machine.name(),
+          reported,
+          Time.text(world.now()),
+          outdated);
+    }
+  }
+
+  public boolean isOkOnAnyNode() {
+    return world.machines().stream()
+        .flatMap(it -> Verdicts.document(it).stream())
+        .anyMatch(it -> StatusProblems.of(it).verdict() == Verdict.OK);
+  }
+
+  /** Call when all faults have healed and the cluster has settled. */
+  public void requireNoAlarm() {
+    for (Machine machine : world.machines()) {
+      List<StatusProblem> alarms =
+          Verdicts.document(machine).stream()
+              .flatMap(it -> StatusProblems.of(it).list().stream())
+              .filter(it -> !isTrueWarning(it))
+              .toList();
+      require(
+          alarms.isEmpty(),
+          "%s reports %s at %s s in a healthy cluster",
+          machine.name(),
+          alarms,
+          Time.text(world.now()));
+    }
+  }
+
+  /** A node on which the last start of a resource has really failed is not known to be healthy. */
+  private boolean isTrueWarning(StatusProblem problem) {
+    return problem.code().id().equals("standby_failed")
+        && world.machines().stream()
+            .anyMatch(it -> it.scripts().hasFailedLastStart(new GroupName(problem.subject())));
+  }
+}

@@ -1,0 +1,58 @@
+package heartbeat4j.sim.faults;
+
+import heartbeat4j.protocol.model.step.Event.OperatorCommand;
+import heartbeat4j.sim.world.Machine;
+import heartbeat4j.sim.world.Row;
+import heartbeat4j.sim.world.Verdicts;
+import heartbeat4j.sim.world.World;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Applies the manual's remedy for an owner that has fallen silent without an armed watchdog, and
+ * for a peer that has sent only packets that fail authentication: the operator powers it off and
+ * runs {@code ha fence-confirm}.
+ */
+public final class UnguardedNodes {
+  private UnguardedNodes() {}
+
+  /** Looks for such a node for as long as some machines are absent. */
+  public static void confirmWhile(World world, List<Machine> present, BooleanSupplier stillAbsent) {
+    if (!stillAbsent.getAsBoolean()) {
+      return;
+    }
+    for (Machine absent : world.machines()) {
+      if (!present.contains(absent)) {
+        present.stream()
+            .filter(it -> wasLastSeenUnarmed(world, it, absent) || awaitsKey(world, it, absent))
+            .forEach(it -> confirm(it, absent));
+      }
+    }
+    world
+        .scheduler()
+        .schedule(
+            world.timing().keepalive().toNanos(), () -> confirmWhile(world, present, stillAbsent));
+  }
+
+  /** A daemon notices a repair at its next feed, which is due within a fraction of deadtime. */
+  private static boolean wasLastSeenUnarmed(World world, Machine machine, Machine absent) {
+    long deadtime = world.timing().deadtime().toNanos();
+    long silence = world.verifier().silence(machine, absent);
+    return Row.of(world) == Row.WATCHDOG
+        && silence > deadtime
+        && silence < world.now()
+        && absent.watchdog().wasBrokenSince(world.now() - silence - deadtime);
+  }
+
+  /** Damaged packets look like those of a peer with another key. */
+  private static boolean awaitsKey(World world, Machine machine, Machine absent) {
+    return !world.clusterSetup().requiresMajority()
+        && machine.badSignatureCount() >= 3
+        && Verdicts.subjectsOf(machine, "peer_key_differs").contains(absent.name().text());
+  }
+
+  private static void confirm(Machine by, Machine absent) {
+    absent.powerCut();
+    by.submitCommand(new OperatorCommand.ConfirmFence(absent.name()));
+  }
+}

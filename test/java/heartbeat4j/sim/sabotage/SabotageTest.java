@@ -1,0 +1,146 @@
+package heartbeat4j.sim.sabotage;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import heartbeat4j.sim.Simulation;
+import heartbeat4j.sim.checks.Violation;
+import heartbeat4j.sim.scenarios.Scenario;
+import heartbeat4j.sim.world.ClusterSetup;
+import heartbeat4j.sim.world.World;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * Tests that the simulator fails when a rule is broken, without which a pass would mean nothing.
+ */
+@Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
+class SabotageTest {
+  private static final int SEEDS_MAX = 600;
+
+  /** A long search begins with the seed that last found the sabotage, and wraps around. */
+  private static final Map<Sabotage, Integer> FIRST_SEEDS =
+      Map.of(
+          Sabotage.STOPS_ARE_REPORTED_EARLY, 13,
+          Sabotage.SIGNATURE_IS_NOT_CHECKED, 8,
+          Sabotage.FENCING_IS_CONFIRMED_LATE, 29,
+          Sabotage.FENCE_WITHOUT_DELAY, 12,
+          Sabotage.LATENESS_IS_NOT_NOTICED, 22,
+          Sabotage.ADDRESSES_ARE_TAKEN_UNASKED, 10,
+          Sabotage.VOTE_IS_GIVEN_TWICE, 6,
+          Sabotage.OWNER_IGNORES_LOST_MAJORITY, 7);
+
+  @ParameterizedTest
+  @EnumSource(
+      value = Sabotage.class,
+      mode = EnumSource.Mode.EXCLUDE,
+      names = {
+        "NONE",
+        "MEMBER_LIST_IS_FORGOTTEN",
+        "MISSED_CHANGES_ARE_IGNORED",
+        "WITNESS_IS_NOT_FENCED",
+        "LEASE_IS_NOT_AWAITED",
+        "RESTART_KEEPS_WITHOUT_ASKING",
+        "RESTART_FORGETS_WHAT_IT_PROMISED",
+        "REPLAYS_ARE_RENUMBERED",
+        "FENCING_IS_CONFIRMED_EARLY",
+        "START_BEFORE_FENCED",
+        "VOTE_IS_FREED_EARLY",
+        "WATCHDOG_IS_FED_WITHOUT_VOTES",
+        "VOTE_IS_FORGOTTEN_AT_RESTART",
+        "EARLIER_VOTES_COUNT",
+        "HEALTH_IS_NOT_TOLD",
+        "DEAF_NODE_SAYS_THAT_IT_HEARS",
+        "MOVES_ARE_NOT_COUNTED",
+        "RESOURCES_ARE_NOT_LISTED"
+      })
+  void everySabotageIsDetected(Sabotage sabotage) {
+    OptionalLong seed =
+        seeds(sabotage)
+            .filter(s -> Simulation.run(s, sabotage, World.NO_TRANSCRIPT).failure().isPresent())
+            .findFirst();
+    assertTrue(seed.isPresent(), sabotage + " was not found in " + SEEDS_MAX + " seeds");
+    System.out.printf("%s is found by seed %d%n", sabotage, seed.getAsLong());
+    Simulation.Report unbroken =
+        Simulation.run(seed.getAsLong(), Sabotage.NONE, World.NO_TRANSCRIPT);
+    assertEquals(Optional.empty(), unbroken.failure(), unbroken::replayLine);
+  }
+
+  private static LongStream seeds(Sabotage sabotage) {
+    int first = FIRST_SEEDS.getOrDefault(sabotage, 1);
+    LongStream numbers =
+        LongStream.concat(LongStream.rangeClosed(first, SEEDS_MAX), LongStream.range(1, first));
+    return sabotage.needsMoreThanTwoNodes()
+        ? numbers.map(n -> ClusterSetup.MULTI_NODE_FROM + n)
+        : numbers;
+  }
+
+  /** These need a sequence of events that few random seeds produce. */
+  @ParameterizedTest
+  @CsvSource({
+    "LEASE_IS_NOT_AWAITED, lease-longer-than-deadtime",
+    "RESTART_KEEPS_WITHOUT_ASKING, planned-restart-too-long",
+    "RESTART_FORGETS_WHAT_IT_PROMISED, crash-after-planned-restart",
+    "REPLAYS_ARE_RENUMBERED, replayed-shutdown",
+    "FENCING_IS_CONFIRMED_EARLY, fence-delay-after-a-restart",
+    "FENCING_IS_CONFIRMED_LATE, fence-delay-after-a-local-fault",
+    "FENCE_WITHOUT_DELAY, fence-delay",
+    "START_BEFORE_FENCED, renamed-group-waits-for-fencing",
+    "VOTE_IS_FREED_EARLY, self-fence-hung-stop",
+    "VOTE_IS_FORGOTTEN_AT_RESTART, voter-between-two-starts-again",
+    "HEALTH_IS_NOT_TOLD, fence-delay-after-a-stall",
+    "MISSED_CHANGES_ARE_IGNORED, outdated-node-gets-no-old-volume",
+    "MISSED_CHANGES_ARE_IGNORED, outdated-node-leaves-the-owner-alone",
+    "MISSED_CHANGES_ARE_IGNORED, outdated-node-learns-from-the-witness",
+    "RESOURCES_ARE_NOT_LISTED, disk-moves-to-another-mount-point",
+    "RESOURCES_ARE_NOT_LISTED, disk-waits-while-files-differ",
+    "RESOURCES_ARE_NOT_LISTED, disk-waits-for-its-former-owner",
+    "RESOURCES_ARE_NOT_LISTED, disk-wanted-by-both-nodes"
+  })
+  void sabotageIsDetectedInAScenario(Sabotage sabotage, String name) throws IOException {
+    List<String> scenario = Files.readAllLines(Path.of("test/scenarios/" + name + ".txt"));
+
+    assertThrows(Violation.class, () -> Scenario.play(scenario, sabotage));
+  }
+
+  /** Nothing runs twice in these scenarios, so only the trace validation can notice the fault. */
+  @ParameterizedTest
+  @CsvSource({
+    "EARLIER_VOTES_COUNT, vote-for-an-earlier-request, rule 2: bob wins",
+    "VOTE_IS_FORGOTTEN_AT_RESTART, voter-restarts-before-a-takeover, rule 6: carol votes"
+  })
+  void modelNamesTheBrokenRule(Sabotage sabotage, String name, String rule) throws IOException {
+    List<String> scenario = Files.readAllLines(Path.of("test/scenarios/" + name + ".txt"));
+
+    String violation = Scenario.modelViolation(scenario, sabotage).orElse("no violation");
+
+    assertTrue(violation.startsWith("model, " + rule), violation);
+  }
+
+  /** These violate no invariant, but change the scenario's transcript. */
+  @ParameterizedTest
+  @CsvSource({
+    "MOVES_ARE_NOT_COUNTED, flapping-is-held",
+    "DEAF_NODE_SAYS_THAT_IT_HEARS, one-way-cut"
+  })
+  void sabotageChangesTheTranscript(Sabotage sabotage, String name) throws IOException {
+    List<String> scenario = Files.readAllLines(Path.of("test/scenarios/" + name + ".txt"));
+
+    assertNotEquals(scenario, Scenario.play(scenario, sabotage));
+  }
+}

@@ -1,0 +1,95 @@
+package heartbeat4j.sim.scenarios;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import heartbeat4j.protocol.model.policy.GroupMoves;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Plays the files under test/scenarios and compares their transcripts line by line. {@code
+ * -Drewrite} records the transcripts instead; review them before committing.
+ */
+@Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
+@Tag("smoke")
+class ScenarioTest {
+  /** Matches the settings of scenarios that are not replayed with other values of groups_move. */
+  private static final String OTHER_KIND = "(nodes|witness|groups_move|auto_failback legacy).*";
+
+  static List<String> scenarios() throws IOException {
+    try (Stream<Path> files = Files.list(Path.of("test/scenarios"))) {
+      return files
+          .map(f -> f.getFileName().toString())
+          .filter(name -> name.endsWith(".txt"))
+          .sorted()
+          .toList();
+    }
+  }
+
+  /** Scenarios that end differently under the Heartbeat 3 protocol, and why that is correct. */
+  private static final Map<String, String> DIFFERENT =
+      Map.of(
+          "fenced-deaf-owner-retries-start.txt",
+          "beside a Heartbeat no start is retried until fencing is confirmed",
+          "lost-claims.txt",
+          "fewer packets are sent, so that eight lost ones last longer",
+          "standby-on-both.txt",
+          "both get what they are asked for: the groups change places");
+
+  /** The scenarios of a pair whose outcome must not depend on groups_move. */
+  static List<String> comparableScenarios() throws IOException {
+    List<String> names = new ArrayList<>();
+    for (String name : scenarios()) {
+      List<String> lines = Files.readAllLines(Path.of("test/scenarios", name));
+      boolean pair = lines.stream().noneMatch(line -> line.matches(OTHER_KIND));
+      if (pair && !DIFFERENT.containsKey(name)) {
+        names.add(name);
+      }
+    }
+    return names;
+  }
+
+  /** Placement is the same with independent groups and with the Heartbeat 3 protocol. */
+  @ParameterizedTest
+  @MethodSource("comparableScenarios")
+  void placementIsTheSameForEveryGroupsMoveSetting(String name) throws IOException {
+    List<String> written = Files.readAllLines(Path.of("test/scenarios", name));
+
+    for (GroupMoves moves : List.of(GroupMoves.AS_HEARTBEAT, GroupMoves.ALONE)) {
+      List<String> actual = Scenario.play(written, moves);
+
+      assertEquals(statusLines(written), statusLines(actual), () -> String.join("\n", actual));
+    }
+  }
+
+  /** The output of the scenario's status commands. */
+  private static List<String> statusLines(List<String> lines) {
+    return lines.stream().filter(line -> line.matches(" +\\S+: .*; runs \\[.*")).toList();
+  }
+
+  @ParameterizedTest
+  @MethodSource("scenarios")
+  void transcriptMatchesTheRecordedOne(String name) throws IOException {
+    Path file = Path.of("test/scenarios", name);
+    List<String> expected = Files.readAllLines(file);
+
+    List<String> actual = Scenario.play(expected);
+
+    if (System.getProperty("rewrite") != null) {
+      Files.write(file, actual);
+    } else {
+      assertEquals(String.join("\n", expected), String.join("\n", actual), name);
+    }
+  }
+}
