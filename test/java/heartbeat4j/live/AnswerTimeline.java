@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
  * Records which hosts answered for one address, and when. Each sample is assumed to hold until the
  * next one.
  */
-final class AnswerTimeline {
+public final class AnswerTimeline {
   /** More changes than any test causes; beyond that the timeline is useless. */
   private static final int STRETCHES_MAX = 100_000;
 
@@ -112,14 +112,14 @@ final class AnswerTimeline {
    * @param zero the origin of the times in {@link #toString}
    * @param longestPause the longest gap between two samples; zero if none exceeded the limit
    */
-  record Part(long zero, List<Stretch> stretches, Duration longestPause) {
+  public record Part(long zero, List<Stretch> stretches, Duration longestPause) {
     /** How long two or more hosts answered. */
-    Duration overlapTime() {
+    public Duration overlapTime() {
       return sum(s -> s.owners().size() > 1);
     }
 
     /** How long no host answered. */
-    Duration outageTime() {
+    public Duration outageTime() {
       return sum(s -> s.owners().isEmpty());
     }
 
@@ -129,13 +129,13 @@ final class AnswerTimeline {
     }
 
     /** Whether that host, and no other, answered in every sample. */
-    boolean isAnsweredOnlyBy(String owner) {
+    public boolean isAnsweredOnlyBy(String owner) {
       return !stretches.isEmpty()
           && stretches.stream().allMatch(s -> s.owners().equals(Set.of(owner)));
     }
 
     /** Whether only that host answered, with no gap longer than {@code missed}. */
-    boolean isAnsweredOnlyBy(String owner, Duration missed) {
+    public boolean isAnsweredOnlyBy(String owner, Duration missed) {
       return answeredTime(owner).isPositive()
           && longestOutage().compareTo(missed) <= 0
           && stretches.stream().allMatch(s -> Set.of(owner).containsAll(s.owners()));

@@ -19,11 +19,11 @@ import java.util.function.Function;
  * Probes an address continuously from the switch, by ARP or neighbour solicitation, and records
  * when two hosts answer or none does.
  */
-final class ArpWatch implements AutoCloseable {
+public final class ArpWatch implements AutoCloseable {
   private static final Duration INTERVAL = Duration.ofMillis(10);
 
   /** The tolerated gap: on a busy machine, replies may arrive after the next probe. */
-  static final Duration TOLERATED_GAP = INTERVAL.multipliedBy(10);
+  public static final Duration TOLERATED_GAP = INTERVAL.multipliedBy(10);
 
   /** A longer gap between two probes is reported as a pause of the watcher itself. */
   private static final Duration PAUSE_MAX = Duration.ofMillis(100);
@@ -44,7 +44,7 @@ final class ArpWatch implements AutoCloseable {
   private volatile Throwable failure;
 
   /** A gratuitous ARP or unsolicited neighbour advertisement for the address. */
-  record Announcement(long at, String owner) {}
+  public record Announcement(long at, String owner) {}
 
   private ArpWatch(NeighbourQuerier prober, Function<MacAddress, String> names) {
     this.names = names;
@@ -52,7 +52,7 @@ final class ArpWatch implements AutoCloseable {
   }
 
   /** Watches an address on the network of eth0. Owners are identified by host name. */
-  static ArpWatch start(Lab lab, String address) {
+  public static ArpWatch start(Lab lab, String address) {
     String interfaceName = lab.script("seat").mustSucceed().line();
     ArpWatch watch =
         lab.client()
@@ -124,18 +124,18 @@ final class ArpWatch implements AutoCloseable {
   }
 
   /** A mark for {@link #since}. */
-  static long mark() {
+  public static long mark() {
     return System.nanoTime();
   }
 
   /** Everything since the watch began. */
-  AnswerTimeline.Part all() {
+  public AnswerTimeline.Part all() {
     assertNotFailed();
     return timeline.all();
   }
 
   /** A safety assertion: two hosts have never answered at the same time. */
-  void assertNeverOnTwoHosts() {
+  public void assertNeverOnTwoHosts() {
     Safety.assertNoOverlap(Safety.Subject.ADDRESS, overlaps());
     assertNotFailed();
   }
@@ -145,7 +145,7 @@ final class ArpWatch implements AutoCloseable {
     return all.overlapTime().isZero() ? List.of() : List.of("two hosts answered:\n" + all);
   }
 
-  AnswerTimeline.Part since(long mark) {
+  public AnswerTimeline.Part since(long mark) {
     return between(mark, System.nanoTime());
   }
 
@@ -155,14 +155,14 @@ final class ArpWatch implements AutoCloseable {
   }
 
   /** The host, if any, that was the only one to answer during the last {@code time}. */
-  Optional<String> soleOwner(Duration time) {
+  public Optional<String> soleOwner(Duration time) {
     long now = System.nanoTime();
     AnswerTimeline.Part part = between(now - time.toNanos(), now);
     return timeline.currentOwners().stream().findFirst().filter(part::isAnsweredOnlyBy);
   }
 
   /** The announcements of all hosts since the watch began. */
-  List<Announcement> announcements() {
+  public List<Announcement> announcements() {
     assertNotFailed();
     synchronized (announcements) {
       return List.copyOf(announcements);
@@ -170,7 +170,7 @@ final class ArpWatch implements AutoCloseable {
   }
 
   /** Waits until these hosts, and no others, answer. */
-  void awaitOwners(String... owners) {
+  public void awaitOwners(String... owners) {
     Await.until(
         "the address is answered by " + List.of(owners),
         () -> all().toString(),

@@ -7,7 +7,7 @@ import java.util.function.Supplier;
 /** Polls for a condition with a generous timeout, and fails with diagnostics when it expires. */
 public final class Await {
   /** Far above what any tested transition needs, also on a machine busy with other work. */
-  static final Duration GENEROUS = Duration.ofSeconds(90);
+  public static final Duration GENEROUS = Duration.ofSeconds(90);
 
   private static final long PAUSE_NANOS_MIN = Duration.ofMillis(100).toNanos();
 
@@ -18,7 +18,7 @@ public final class Await {
   private static final int PAUSE_PER_POLL = 3;
 
   /** Thrown when the wait times out. */
-  static final class Never extends AssertionError {
+  public static final class Never extends AssertionError {
     private static final long serialVersionUID = 1L;
 
     Never(String message) {
@@ -28,7 +28,7 @@ public final class Await {
 
   private Await() {}
 
-  static void until(String fact, Supplier<String> diagnostics, BooleanSupplier holds) {
+  public static void until(String fact, Supplier<String> diagnostics, BooleanSupplier holds) {
     until(fact, GENEROUS, diagnostics, holds);
   }
 

@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Map;
 
 /** A pair of load balancers, alice and bob, and the web servers web1 and web2. */
-final class BalancerLab {
-  static final String READABLE = "rw-r--r--";
-  static final String VIRTUAL = "198.51.100.100";
+public final class BalancerLab {
+  public static final String READABLE = "rw-r--r--";
+  public static final String VIRTUAL = "198.51.100.100";
 
   /** initdead limits the time for a planned restart, which is slow on a busy machine. */
   private static final String HA_CF =
@@ -27,7 +27,7 @@ final class BalancerLab {
       "alice 198.51.100.100/24/eth0 192.0.2.100/24/eth1 director::ldirectord.cf\n";
 
   /** Serves the host name, a health check page and a large, slow download. */
-  static void serve(LabHost host, String health) {
+  public static void serve(LabHost host, String health) {
     boolean runs = host.run("test", "-s", "/run/nginx.pid").exit() == 0;
     WebServer.configure(
         host,
@@ -44,7 +44,7 @@ final class BalancerLab {
     WebServer.run(host, runs ? new String[] {"-s", "reload"} : new String[0]);
   }
 
-  static Lab build() {
+  public static Lab build() {
     Lab lab = Lab.build(Pair.JJ, 2, "alice", "bob", "web1", "web2");
     try {
       for (LabHost host : lab.hosts()) {
@@ -58,12 +58,12 @@ final class BalancerLab {
   }
 
   /** Leaves a real server only its route through the load balancers. */
-  static void routeThroughBalancers(LabHost server) {
+  public static void routeThroughBalancers(LabHost server) {
     server.run("ip", "link", "set", "eth0", "down").mustSucceed();
     server.run("ip", "route", "replace", "default", "via", "192.0.2.100").mustSucceed();
   }
 
-  static void start(Lab lab, String services) {
+  public static void start(Lab lab, String services) {
     start(lab, HARESOURCES, Map.of("ldirectord.cf", services));
   }
 

@@ -9,7 +9,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** Injects faults into a {@link DiskCluster} and repairs them, without predicting any owner. */
-final class BlackBox implements AutoCloseable {
+public final class BlackBox implements AutoCloseable {
   private static final String FENCED = PowerSwitch.LINE + "\nfence_delay 1";
   private static final String DIRECTIVES =
       """
@@ -24,13 +24,13 @@ final class BlackBox implements AutoCloseable {
   private static final Duration AFTER_TAKEOVER = Duration.ofMillis(500);
 
   /** The configurations that guarantee a single writer. */
-  enum Setup {
+  public enum Setup {
     FENCED_PAIR(2, FENCED, 0),
     FENCED_THREE(3, FENCED, 0),
     FENCED_FIVE(5, FENCED, 0),
     WATCHDOG_THREE(3, MockWatchdog.LINES, 3);
 
-    final int nodes;
+    public final int nodes;
     private final String directives;
 
     /** Added to the length of each fault where a takeover takes longer. */
@@ -43,20 +43,20 @@ final class BlackBox implements AutoCloseable {
     }
   }
 
-  final DiskCluster cluster;
+  public final DiskCluster cluster;
   private final Lab lab;
   private final Consumer<String> journal;
   private final Setup setup;
   private final List<MockWatchdog> watchdogs = new ArrayList<>();
-  final BlackBoxShortages shortages;
-  final BlackBoxFileSystem fileSystem;
+  public final BlackBoxShortages shortages;
+  public final BlackBoxFileSystem fileSystem;
   private int revision;
   private String preferred = "alice";
 
   /** Set by a {@code DAEMON_HANG} and cleared by its repair. */
   private Optional<LabHost> hung = Optional.empty();
 
-  BlackBox(Setup setup, Consumer<String> journal) {
+  public BlackBox(Setup setup, Consumer<String> journal) {
     this.journal = journal;
     // One spare host, for the member changes.
     lab = Lab.withOwnDisks(DiskCluster.hostNames(setup.nodes + 1));
@@ -109,7 +109,7 @@ final class BlackBox implements AutoCloseable {
   }
 
   /** Returns when the cluster has recovered from the fault. */
-  void play(DiskFault fault) {
+  public void play(DiskFault fault) {
     if (fault.kind().isShortage()) {
       shortages.assertEveryPartWorks(shortages.endure(fault));
     } else {

@@ -9,7 +9,7 @@ import java.util.function.Consumer;
  * Makes the writer of a {@link BlackBox} give up a file system that its kernel cannot release.
  * Closing it switches all hosts off, and fails if the file system or a file is damaged.
  */
-final class BlackBoxFileSystem implements AutoCloseable {
+public final class BlackBoxFileSystem implements AutoCloseable {
   private static final int DAMAGES_SHOWN_MAX = 20;
 
   final SharedDisk disk;
@@ -98,20 +98,20 @@ final class BlackBoxFileSystem implements AutoCloseable {
   }
 
   /** The number of freezes and namespaces that have met an open file system. */
-  int holds() {
+  public int holds() {
     return holds;
   }
 
-  int acknowledgedFiles() {
+  public int acknowledgedFiles() {
     return client.acknowledgedCount();
   }
 
-  boolean wasOpenTwice() {
+  public boolean wasOpenTwice() {
     return client.overlap().isPresent();
   }
 
   /** Known after {@link #close}. */
-  boolean isDamaged() {
+  public boolean isDamaged() {
     return !damage.isEmpty();
   }
 

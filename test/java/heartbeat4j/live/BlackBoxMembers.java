@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  * Changes the members of a {@link BlackBox} as the manual describes, but in a random order of the
  * hosts and with faults while their files differ.
  */
-final class BlackBoxMembers {
+public final class BlackBoxMembers {
   private static final int FAULTS_PER_CHANGE = 2;
 
   /** A daemon that takes longer to stop is started after the next fault or the last host. */
@@ -48,7 +48,7 @@ final class BlackBoxMembers {
   private Optional<LabHost> witness = Optional.empty();
   private int completed;
 
-  BlackBoxMembers(BlackBox box, Random random, Consumer<String> journal) {
+  public BlackBoxMembers(BlackBox box, Random random, Consumer<String> journal) {
     this.box = box;
     this.cluster = box.cluster;
     this.random = random;
@@ -57,13 +57,13 @@ final class BlackBoxMembers {
   }
 
   /** Adds the spare host, then removes any member, which becomes the spare host. */
-  void replaceOne() {
+  public void replaceOne() {
     addSpare();
     removeOne();
   }
 
   /** The number of changes after which all daemons agreed and the disk was written. */
-  int completed() {
+  public int completed() {
     return completed;
   }
 

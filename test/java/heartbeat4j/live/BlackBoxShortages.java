@@ -14,7 +14,7 @@ import java.util.function.Consumer;
  * Gives a host of a {@link BlackBox} work during a {@link Shortage}, and checks that its daemon
  * survives and works in full afterwards.
  */
-final class BlackBoxShortages implements AutoCloseable {
+public final class BlackBoxShortages implements AutoCloseable {
   /** Two runs of the monitors, and two retries of a stop. */
   private static final Duration EASED = Duration.ofSeconds(2);
 
@@ -228,12 +228,12 @@ final class BlackBoxShortages implements AutoCloseable {
     excused.add(daemon(host));
   }
 
-  int injected() {
+  public int injected() {
     return injected;
   }
 
   /** The number of shortages in which the kernel has refused or blocked a request. */
-  int withRefusal() {
+  public int withRefusal() {
     return withRefusal;
   }
 

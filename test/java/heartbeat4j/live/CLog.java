@@ -10,7 +10,7 @@ import java.util.stream.Stream;
  * Checks the log of a Heartbeat 3.0.6 node (C). Every complaint about the peer's packets or
  * messages counts as a defect of heartbeat4j, unless C logs the same with a C peer.
  */
-final class CLog {
+public final class CLog {
   private static final Pattern COMPLAINT =
       Pattern.compile(
           "\\b(ERROR|CRIT)\\b|lost packet|\\bbad\\b|replay|unknown|Ignored standby"
@@ -18,7 +18,7 @@ final class CLog {
           Pattern.CASE_INSENSITIVE);
 
   /** Events of a test, each with the complaints that C then logs even with a C peer. */
-  enum Tolerated {
+  public enum Tolerated {
     /** A link was cut, or packets were dropped on purpose: C counts the lost packets. */
     LOSS("WARN: \\d+ lost packet\\(s\\) for \\["),
     /** The nodes declared each other dead and then became reachable again. */
@@ -95,7 +95,7 @@ final class CLog {
    * Counts the corrupted messages that C read from its FIFO on that host. Each means that a request
    * or report of its scripts was lost.
    */
-  static long corruptedMessages(LabHost host) {
+  public static long corruptedMessages(LabHost host) {
     return CORRUPTED_MESSAGE.matcher(host.log("ha-log")).results().count();
   }
 
@@ -103,17 +103,17 @@ final class CLog {
    * Fails if the C host of a mixed pair has logged a complaint that is not tolerated. A pair of two
    * C nodes is not checked: their messages race, so they complain in every handover.
    */
-  static void assertClean(Lab lab, Tolerated... tolerated) {
+  public static void assertClean(Lab lab, Tolerated... tolerated) {
     assertCleanAfter(0, lab, tolerated);
   }
 
   /** The number of lines that the C host of a mixed pair has logged so far. */
-  static long position(Lab lab) {
+  public static long position(Lab lab) {
     return checkedHosts(lab).mapToLong(h -> h.log("ha-log").lines().count()).sum();
   }
 
   /** Checks the lines after a {@link #position}, so that each step has its own tolerances. */
-  static void assertCleanAfter(long position, Lab lab, Tolerated... tolerated) {
+  public static void assertCleanAfter(long position, Lab lab, Tolerated... tolerated) {
     checkedHosts(lab).forEach(h -> assertCleanAfter(position, h, tolerated));
   }
 
@@ -121,7 +121,7 @@ final class CLog {
     return lab.hosts().stream().filter(h -> h.program() == Program.C && lab.pair().isMixed());
   }
 
-  static void assertClean(LabHost host, Tolerated... tolerated) {
+  public static void assertClean(LabHost host, Tolerated... tolerated) {
     assertCleanAfter(0, host, tolerated);
   }
 

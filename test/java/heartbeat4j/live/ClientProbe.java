@@ -10,7 +10,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** A client that pings a virtual IP fifty times a second and records which host answers. */
-final class ClientProbe {
+public final class ClientProbe {
   private static final Pattern ANSWER =
       Pattern.compile("^\\[(\\d+)\\.(\\d+)] \\d+ bytes from .* ttl=(\\d+) .*");
 
@@ -21,7 +21,7 @@ final class ClientProbe {
   private static final int ANSWERS_MAX = 200_000;
 
   /** One reply: its time (microseconds since 1970) and its sender. */
-  record Answer(long micros, String host) {}
+  public record Answer(long micros, String host) {}
 
   private final Lab lab;
   private final String address;
@@ -32,7 +32,7 @@ final class ClientProbe {
     this.address = address;
   }
 
-  static ClientProbe start(Lab lab, String address) {
+  public static ClientProbe start(Lab lab, String address) {
     ClientProbe probe = new ClientProbe(lab, address);
     Process ping = lab.client().background("ping", "-n", "-D", "-i", "0.02", address);
     Thread.ofVirtual().start(() -> probe.read(ping));
@@ -62,12 +62,12 @@ final class ClientProbe {
     answers.add(new Answer(micros, lab.hosts().get(number - 1).name()));
   }
 
-  synchronized List<Answer> answers() {
+  public synchronized List<Answer> answers() {
     return List.copyOf(answers);
   }
 
   /** Waits for a reply from that host that arrives after this call. */
-  void awaitAnswerFrom(String host) {
+  public void awaitAnswerFrom(String host) {
     long since = System.currentTimeMillis() * 1000;
     lab.await(
         address + " is answered by " + host,
@@ -80,7 +80,7 @@ final class ClientProbe {
   }
 
   /** The hosts that answered, in order, each named once per change. */
-  List<String> owners() {
+  public List<String> owners() {
     List<String> owners = new ArrayList<>();
     for (Answer answer : answers()) {
       if (owners.isEmpty() || !owners.getLast().equals(answer.host())) {
@@ -90,7 +90,7 @@ final class ClientProbe {
     return owners;
   }
 
-  Duration longestGap() {
+  public Duration longestGap() {
     List<Answer> known = answers();
     long longest = 0;
     for (int i = 1; i < known.size(); i++) {

@@ -12,18 +12,19 @@ import java.util.List;
  * The standard test cluster: two hosts with short timeouts. Group p (a virtual IP and service p)
  * prefers primary, group s (service s) prefers secondary.
  */
-final class Cluster implements AutoCloseable {
-  static final String FLOATING = "198.51.100.100";
+public final class Cluster implements AutoCloseable {
+  public static final String FLOATING = "198.51.100.100";
 
   /** The range of the virtual IPs; it contains no host's own address. */
   static final String FLOATING_ALL = "198.51.100.96/28";
 
   private static final int START_RETRIES_MAX = 3;
-  static final String RESOURCES = "primary " + FLOATING + "/24/eth0 Svc::p\nsecondary Svc::s\n";
+  public static final String RESOURCES =
+      "primary " + FLOATING + "/24/eth0 Svc::p\nsecondary Svc::s\n";
 
-  final Lab lab;
-  final LabHost primary;
-  final LabHost secondary;
+  public final Lab lab;
+  public final LabHost primary;
+  public final LabHost secondary;
 
   private Cluster(Lab lab) {
     this.lab = lab;
@@ -32,16 +33,16 @@ final class Cluster implements AutoCloseable {
   }
 
   /** Builds the hosts and writes their files; nothing runs yet. */
-  static Cluster build(String failback, int links, String... moreLines) {
+  public static Cluster build(String failback, int links, String... moreLines) {
     return build(Pair.underTest(), failback, links, moreLines);
   }
 
-  static Cluster build(Pair pair, String failback, int links, String... moreLines) {
+  public static Cluster build(Pair pair, String failback, int links, String... moreLines) {
     return on(Lab.up(pair, links, "primary", "secondary"), failback, links, moreLines);
   }
 
   /** Builds hosts that run systemd; the caller starts the units that it needs. */
-  static Cluster withSystemd(String failback, String... moreLines) {
+  public static Cluster withSystemd(String failback, String... moreLines) {
     Lab lab = Lab.withSystemd(Pair.JJ, "primary", "secondary");
     return on(lab, failback, 1, moreLines);
   }
@@ -50,7 +51,7 @@ final class Cluster implements AutoCloseable {
    * Builds hosts that have Debian's heartbeat package and may replace it; nothing runs yet. The
    * commands have the same paths with either package.
    */
-  static Cluster withPackage(String failback, String... moreLines) {
+  public static Cluster withPackage(String failback, String... moreLines) {
     Lab lab = Lab.withOwnSystem(Pair.CC, "primary", "secondary");
     Cluster cluster = on(lab, failback, 1, moreLines);
     lab.hosts().forEach(LabHost::useDefaultPriority);
@@ -76,15 +77,15 @@ final class Cluster implements AutoCloseable {
   }
 
   /** Builds the hosts, starts both daemons and waits until each holds its own group. */
-  static Cluster running(String failback, String... moreLines) {
+  public static Cluster running(String failback, String... moreLines) {
     return build(failback, 1, moreLines).startAndAwaitGroups();
   }
 
-  static Cluster running(Pair pair, String failback, String... moreLines) {
+  public static Cluster running(Pair pair, String failback, String... moreLines) {
     return build(pair, failback, 1, moreLines).startAndAwaitGroups();
   }
 
-  Cluster startAndAwaitGroups() {
+  public Cluster startAndAwaitGroups() {
     try {
       startDaemons();
       for (int retry = 0; retry < START_RETRIES_MAX && !awaitInitialPlacement(); retry++) {
@@ -131,7 +132,7 @@ final class Cluster implements AutoCloseable {
   }
 
   /** An ha.cf for two nodes; {@code lines} holds the links and any further directives. */
-  static String config(String failback, String lines) {
+  public static String config(String failback, String lines) {
     return """
         logfile /var/log/ha-log
         debugfile /var/log/ha-debug
@@ -146,7 +147,7 @@ final class Cluster implements AutoCloseable {
         .formatted(failback, lines);
   }
 
-  static String serviceScript() {
+  public static String serviceScript() {
     try {
       return Files.readString(Lab.DIRECTORY.resolve("Svc"));
     } catch (IOException e) {
@@ -159,14 +160,14 @@ final class Cluster implements AutoCloseable {
   }
 
   /** Waits until both nodes have settled on these answers of cl_status rscstatus. */
-  void awaitRscStatus(String ofPrimary, String ofSecondary) {
+  public void awaitRscStatus(String ofPrimary, String ofSecondary) {
     lab.await(
         "primary holds " + ofPrimary + ", secondary holds " + ofSecondary,
         () -> primary.rscStatus().equals(ofPrimary) && secondary.rscStatus().equals(ofSecondary));
   }
 
   /** Waits until that node, the only live one, has settled on holding everything. */
-  void awaitAll(LabHost host) {
+  public void awaitAll(LabHost host) {
     lab.await(
         host.name() + " holds all",
         () -> host.rscStatus().equals("all") || CLog.corruptedMessages(host) > 0);
@@ -176,13 +177,13 @@ final class Cluster implements AutoCloseable {
   }
 
   /** Waits until the service runs on that host and on no other host that is powered on. */
-  void awaitOwner(String service, LabHost owner) {
+  public void awaitOwner(String service, LabHost owner) {
     lab.await(
         service + " runs on " + owner.name() + " alone",
         () -> owners(service).equals(List.of(owner.name())));
   }
 
-  List<String> owners(String service) {
+  public List<String> owners(String service) {
     return lab.hosts().stream()
         .filter(h -> h.power().equals("on") && h.serves(service))
         .map(LabHost::name)
@@ -190,7 +191,7 @@ final class Cluster implements AutoCloseable {
   }
 
   /** Asserts that this host, and no other, has the virtual IP. */
-  void assertAddressOn(LabHost owner) {
+  public void assertAddressOn(LabHost owner) {
     List<String> holders =
         lab.hosts().stream()
             .filter(h -> h.power().equals("on") && h.holds(FLOATING))

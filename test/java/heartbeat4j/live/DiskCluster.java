@@ -15,7 +15,7 @@ import java.util.function.Supplier;
  * A cluster whose resource {@code Writer::disk} appends to one file that all hosts share. Every
  * wait, and closing the cluster, fails if two hosts have written at the same time.
  */
-final class DiskCluster implements AutoCloseable {
+public final class DiskCluster implements AutoCloseable {
   private static final List<String> NAMES =
       List.of("alice", "bob", "carol", "dave", "erin", "frank");
 
@@ -28,8 +28,8 @@ final class DiskCluster implements AutoCloseable {
     FAILING_START
   }
 
-  final Lab lab;
-  final PowerSwitch power;
+  public final Lab lab;
+  public final PowerSwitch power;
   private final Path disk;
   private final WriteLog log = new WriteLog();
   private List<LabHost> members;
@@ -37,7 +37,7 @@ final class DiskCluster implements AutoCloseable {
   private Supplier<Optional<String>> otherViolation = Optional::empty;
 
   /** Builds the hosts; no daemon runs yet. The directives overrule the timings set here. */
-  DiskCluster(int nodes, String directives, String haresources) {
+  public DiskCluster(int nodes, String directives, String haresources) {
     this(Lab.build(Pair.JJ, 1, hostNames(nodes)), nodes, directives, haresources);
   }
 
@@ -85,7 +85,7 @@ final class DiskCluster implements AutoCloseable {
   }
 
   /** Boots and starts whatever is down, until all nodes are members and one of them writes. */
-  void start() {
+  public void start() {
     await(
         "all nodes are members and the disk is active",
         () -> {
@@ -146,22 +146,22 @@ final class DiskCluster implements AutoCloseable {
     return log().records() > before;
   }
 
-  List<LabHost> others(LabHost host) {
+  public List<LabHost> others(LabHost host) {
     return members.stream().filter(other -> other != host).toList();
   }
 
   /** The host that wrote last. */
-  LabHost writer() {
+  public LabHost writer() {
     return lab.host(log().writer().orElseThrow());
   }
 
   /** Waits until another host has written enough records for an overlap to show. */
-  void awaitTakeoverFrom(LabHost owner) {
+  public void awaitTakeoverFrom(LabHost owner) {
     await("the disk leaves " + owner.name(), () -> writer() != owner);
     awaitRecords(10);
   }
 
-  void awaitRecords(int more) {
+  public void awaitRecords(int more) {
     long end = log().records() + more;
     await(more + " more records are written", () -> log().records() >= end);
   }
@@ -175,7 +175,7 @@ final class DiskCluster implements AutoCloseable {
     return host.command("heartbeat", "-r");
   }
 
-  void await(String fact, BooleanSupplier holds) {
+  public void await(String fact, BooleanSupplier holds) {
     lab.await(
         fact,
         () -> {
@@ -197,7 +197,7 @@ final class DiskCluster implements AutoCloseable {
   }
 
   /** All records so far. */
-  WriteLog log() {
+  public WriteLog log() {
     try (InputStream in = Files.newInputStream(disk)) {
       in.skipNBytes(bytesRead);
       byte[] bytes = in.readAllBytes();

@@ -17,12 +17,12 @@ import java.util.Random;
  * @param demand the work that arises during a shortage, or while the file system is held
  * @param spare how many tasks, descriptors or steps of memory are free at the end of a shortage
  */
-record DiskFault(
+public record DiskFault(
     Kind kind, Mode mode, int target, int peer, Duration length, Demand demand, int spare) {
   private static final int SPARE_MAX = 4;
 
   /** What happens to the target. */
-  enum Kind {
+  public enum Kind {
     POWER_CUT,
     DAEMON_KILL,
     DAEMON_HANG,
@@ -75,7 +75,7 @@ record DiskFault(
   }
 
   /** Each kind occurs once before any is repeated, so that a short series is varied too. */
-  static List<DiskFault> series(long seed, int nodes, int count) {
+  public static List<DiskFault> series(long seed, int nodes, int count) {
     Random random = new Random(seed);
     List<Kind> kinds = new ArrayList<>();
     List<DiskFault> faults = new ArrayList<>();

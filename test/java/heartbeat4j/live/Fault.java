@@ -7,7 +7,7 @@ import java.util.function.Consumer;
  * cluster traffic.
  */
 @SuppressWarnings("ImmutableEnumChecker") // what strikes and repairs has no state
-enum Fault {
+public enum Fault {
   STALL("SIGSTOP of all its processes", LabHost::pause, LabHost::resume),
   FREEZE("cgroup freezer", LabHost::freeze, LabHost::thaw),
   KILL("kill -9 of all its processes", LabHost::kill, LabHost::startDaemon),
@@ -35,12 +35,12 @@ enum Fault {
     this.repair = repair;
   }
 
-  void inject(LabHost host) {
+  public void inject(LabHost host) {
     injection.accept(host);
   }
 
   /** Repairs the fault, and restarts the daemon if the fault has terminated it. */
-  void repair(LabHost host) {
+  public void repair(LabHost host) {
     repair.accept(host);
   }
 

@@ -3,13 +3,13 @@ package heartbeat4j.live;
 import java.util.regex.Pattern;
 
 /** Observes the arrival of heartbeats in the status of the receiving node. */
-final class HeartbeatArrival {
+public final class HeartbeatArrival {
   private static final Pattern SILENCE = Pattern.compile("\"silentMillis\": ?(\\d+)");
 
   private HeartbeatArrival() {}
 
   /** Waits until each host has received a heartbeat after this call began. */
-  static void await(Lab lab, LabHost... hosts) {
+  public static void await(Lab lab, LabHost... hosts) {
     long start = System.nanoTime();
     for (LabHost host : hosts) {
       lab.await(

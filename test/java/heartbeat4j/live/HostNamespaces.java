@@ -15,9 +15,9 @@ import java.util.stream.Stream;
  *
  * @param disk the host's directory
  */
-record HostNamespaces(Path disk) {
+public record HostNamespaces(Path disk) {
   /** The pid of the host's init process, as seen from outside; empty while the host is off. */
-  Optional<Long> process() {
+  public Optional<Long> process() {
     try {
       // The pid and the start time of the process, because pids are reused.
       String[] noted = Files.readString(disk.resolve("init")).strip().split(" ");
@@ -32,7 +32,7 @@ record HostNamespaces(Path disk) {
   }
 
   /** The path that leads to a file of the host from outside; empty while the host is off. */
-  Optional<Path> file(String path) {
+  public Optional<Path> file(String path) {
     return process().map(pid -> Path.of("/proc", pid.toString(), "root", path));
   }
 
@@ -47,12 +47,12 @@ record HostNamespaces(Path disk) {
   }
 
   /** Whether the host is on and has such a file. */
-  boolean has(String path) {
+  public boolean has(String path) {
     return file(path).filter(Files::exists).isPresent();
   }
 
   /** The daemon's process id inside the host, as "hosts.sh daemon" prints it. */
-  Optional<String> daemon() {
+  public Optional<String> daemon() {
     return Stream.of("/run/heartbeat.pid", "/run/lab-daemon.pid")
         .flatMap(file -> read(file).stream())
         .flatMap(text -> text.lines().limit(1))

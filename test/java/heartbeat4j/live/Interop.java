@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
  * Pair}. A live test fills a cell when it has verified the row. InteropIT runs last, writes the
  * table, and fails if a cell is empty.
  */
-final class Interop {
+public final class Interop {
   static final Path FILE = Path.of("target/interop.txt");
 
   /** Carries the cells from the smoke tests to the remaining tests, which run in another JVM. */
@@ -35,13 +35,13 @@ final class Interop {
    *
    * @param remark "ok", "ok 2.9 s", "ok, better: what J does better" or "n/a: reason"
    */
-  static synchronized void record(int row, Pair pair, String remark) {
+  public static synchronized void record(int row, Pair pair, String remark) {
     OF_THIS_RUN.fill(row, pair, remark);
     writeFile(CELLS, OF_THIS_RUN.save());
   }
 
   /** Writes and prints the table; returns the empty cells, such as "row 8 CJ". */
-  static List<String> write() {
+  public static List<String> write() {
     OF_THIS_RUN.fillMixed();
     String text = OF_THIS_RUN.text();
     System.out.println("Heartbeat 3.0.6 (C) and heartbeat4j (J), primary first:\n" + text);

@@ -14,11 +14,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** A cluster of hosts in namespaces, made by test/lab/hosts.sh; closing removes it. */
-final class Lab implements AutoCloseable {
-  static final Path DIRECTORY = Path.of("test/lab").toAbsolutePath();
+public final class Lab implements AutoCloseable {
+  public static final Path DIRECTORY = Path.of("test/lab").toAbsolutePath();
 
   /** The address of the switch, which is both the client and the hosts' router. */
-  static final String ROUTER = "198.51.100.254";
+  public static final String ROUTER = "198.51.100.254";
 
   /** Not in the build directory, whose path may be long; labs are short-lived. */
   private static final Path ROOT =
@@ -68,18 +68,18 @@ final class Lab implements AutoCloseable {
   }
 
   /** Fails, with the reason, where {@link #withOwnDisks} or a {@link Shortage} is not possible. */
-  static Shell.Output checkOwnDisks() {
+  public static Shell.Output checkOwnDisks() {
     Shell.Output shortages = Shell.run(commandLine(List.of("check_shortages")));
     return shortages.exit() != 0 ? shortages : Shell.run(commandLine(List.of("check_shared_disk")));
   }
 
-  static Lab up(Pair pair, int links, String... names) {
+  public static Lab up(Pair pair, int links, String... names) {
     LabCondition.need(pair);
     return build(pair, links, names);
   }
 
   /** Like {@link #up}, with systemd as process 1 of each host. */
-  static Lab withSystemd(Pair pair, String... names) {
+  public static Lab withSystemd(Pair pair, String... names) {
     return withSystemd(pair, Map.of("LAB_INIT", "systemd"), names);
   }
 
@@ -106,18 +106,18 @@ final class Lab implements AutoCloseable {
   }
 
   /** Like {@link #withSystemd}, with a private overlay of the root file system on each host. */
-  static Lab withOwnSystem(Pair pair, String... names) {
+  public static Lab withOwnSystem(Pair pair, String... names) {
     return withSystemd(pair, Map.of("LAB_INIT", "systemd", "LAB_SYSTEM", "own"), names);
   }
 
   /** As {@link #withOwnSystem}, with the JVM options of production: no lazy JIT compilation. */
-  static Lab withProductionJvm(Pair pair, String... names) {
+  public static Lab withProductionJvm(Pair pair, String... names) {
     return withSystemd(
         pair, Map.of("LAB_INIT", "systemd", "LAB_SYSTEM", "own", LAZY_JIT, ""), names);
   }
 
   /** Hosts that boot the Debian system in that archive, and share the disk /dev/sdb1. */
-  static Lab withImage(Path archive, String... names) {
+  public static Lab withImage(Path archive, String... names) {
     return withSystemd(
         Pair.JJ,
         Map.of(
@@ -133,12 +133,12 @@ final class Lab implements AutoCloseable {
   }
 
   /** Like {@link #up}, but without JUnit assumptions, for use outside a test. */
-  static Lab build(Pair pair, int links, String... names) {
+  public static Lab build(Pair pair, int links, String... names) {
     return build(pair, links, Map.of(), names);
   }
 
   /** Like {@link #build}, with a {@link SharedDisk}, and local disks that a shortage can freeze. */
-  static Lab withOwnDisks(String... names) {
+  public static Lab withOwnDisks(String... names) {
     return build(Pair.JJ, 1, Map.of("LAB_DISK", "own", "LAB_SHARED_DISK", "on"), names);
   }
 
@@ -158,30 +158,30 @@ final class Lab implements AutoCloseable {
     return lab;
   }
 
-  Pair pair() {
+  public Pair pair() {
     return pair;
   }
 
-  List<LabHost> hosts() {
+  public List<LabHost> hosts() {
     return List.copyOf(hosts);
   }
 
-  LabHost host(String name) {
+  public LabHost host(String name) {
     return hosts.stream().filter(h -> h.name().equals(name)).findFirst().orElseThrow();
   }
 
   /** The switch, as the host on which clients run. */
-  LabHost client() {
+  public LabHost client() {
     return new LabHost(this, pair.of(0), "switch", ROUTER);
   }
 
   /** Drops that percentage of the heartbeat packets at random; 0 stops dropping. */
-  void setPacketLoss(int percent) {
+  public void setPacketLoss(int percent) {
     script("lose", Integer.toString(percent)).mustSucceed();
   }
 
   /** The number of packets that {@link #setPacketLoss} has dropped. */
-  long droppedPackets() {
+  public long droppedPackets() {
     return Long.parseLong(script("lost").mustSucceed().line());
   }
 
@@ -197,11 +197,11 @@ final class Lab implements AutoCloseable {
     return variables;
   }
 
-  Path directory() {
+  public Path directory() {
     return directory;
   }
 
-  Shell.Output script(String... arguments) {
+  public Shell.Output script(String... arguments) {
     return script(List.of(arguments));
   }
 
@@ -209,19 +209,19 @@ final class Lab implements AutoCloseable {
     return Shell.run(environment, commandLine(arguments));
   }
 
-  Shell.Output script(List<String> arguments, Duration limit) {
+  public Shell.Output script(List<String> arguments, Duration limit) {
     return Shell.run(environment, commandLine(arguments), limit);
   }
 
   /** Prepares a long-running command; the caller reads its output, {@link #close} ends it. */
-  ProcessBuilder background(List<String> arguments) {
+  public ProcessBuilder background(List<String> arguments) {
     ProcessBuilder builder = new ProcessBuilder(commandLine(arguments));
     builder.environment().putAll(environment);
     return builder.redirectErrorStream(true);
   }
 
   /** The text of an ssh substitute that runs commands on the lab's hosts. */
-  String ssh() {
+  public String ssh() {
     StringBuilder text = new StringBuilder("#!/bin/sh\n");
     environment.forEach(
         (name, value) ->
@@ -242,7 +242,7 @@ final class Lab implements AutoCloseable {
    * Waits for a condition. After a timeout, {@link ScenarioRetry} retries the scenario if a C node
    * has lost a message of its own scripts.
    */
-  void await(String fact, BooleanSupplier holds) {
+  public void await(String fact, BooleanSupplier holds) {
     try {
       Await.until(fact, this::diagnostics, holds);
     } catch (Await.Never never) {
@@ -257,7 +257,7 @@ final class Lab implements AutoCloseable {
   }
 
   /** The state and the latest log lines of all hosts, for failure messages. */
-  String diagnostics() {
+  public String diagnostics() {
     StringBuilder text = new StringBuilder();
     for (LabHost host : hosts) {
       text.append("===== ").append(host.name()).append(": ").append(host.power());

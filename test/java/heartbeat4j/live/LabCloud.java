@@ -3,11 +3,11 @@ package heartbeat4j.live;
 import java.util.List;
 
 /** A mock cloud with two droplets, and a web page on each host; see test/lab/Cloud.java. */
-final class LabCloud {
-  static final String RESERVED = "203.0.113.10";
-  static final String TOKEN = "lab-token";
+public final class LabCloud {
+  public static final String RESERVED = "203.0.113.10";
+  public static final String TOKEN = "lab-token";
 
-  static final String API = "http://198.51.100.254:8080";
+  public static final String API = "http://198.51.100.254:8080";
 
   private final Lab lab;
 
@@ -15,14 +15,14 @@ final class LabCloud {
     this.lab = lab;
   }
 
-  static LabCloud open(Lab lab) {
+  public static LabCloud open(Lab lab) {
     LabCloud cloud = openAlone(lab);
     lab.hosts().forEach(cloud::openPage);
     return cloud;
   }
 
   /** Starts the cloud without the hosts' web servers. */
-  static LabCloud openAlone(Lab lab) {
+  public static LabCloud openAlone(Lab lab) {
     LabCloud cloud = new LabCloud(lab);
     List<LabHost> hosts = lab.hosts();
     lab.client()
@@ -35,7 +35,7 @@ final class LabCloud {
   }
 
   /** Does what a droplet does at boot: adds the reserved IP and starts the web server. */
-  void openPage(LabHost host) {
+  public void openPage(LabHost host) {
     addAnchor(host);
     host.runInBackground("page.log", LabTool.CLOUD.command("page", host.name()));
     lab.await(
@@ -44,12 +44,12 @@ final class LabCloud {
   }
 
   /** Makes the host accept traffic for the reserved IP. */
-  void addAnchor(LabHost host) {
+  public void addAnchor(LabHost host) {
     host.run("ip", "addr", "add", RESERVED + "/32", "dev", "lo").mustSucceed();
   }
 
   /** The API's response that names the droplet with the reserved IP. */
-  String show() {
+  public String show() {
     return call(TOKEN, "-f", API + "/v2/reserved_ips/" + RESERVED).text();
   }
 
@@ -59,7 +59,7 @@ final class LabCloud {
     return Integer.parseInt(code);
   }
 
-  void failNext(int calls) {
+  public void failNext(int calls) {
     call(TOKEN, "-f", "-X", "POST", API + "/lab/fail?" + calls).mustSucceed();
   }
 

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.extension.ExecutionCondition;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /** Skips lab tests, with the reason, where they cannot run. */
-final class LabCondition implements ExecutionCondition {
+public final class LabCondition implements ExecutionCondition {
   /** Program and the Debian package that brings it. */
   private static final List<String> TOOLS =
       List.of(
@@ -30,18 +30,18 @@ final class LabCondition implements ExecutionCondition {
   }
 
   /** Skips a test with a program that is not installed here. */
-  static void need(Pair pair) {
+  public static void need(Pair pair) {
     for (Program program : List.of(pair.of(0), pair.of(1))) {
       need(program.isInstalled(), program.remedy());
     }
   }
 
   /** As {@link #need(Pair)}, for a tool that only some tests use. */
-  static void need(String tool, String debianPackage) {
+  public static void need(String tool, String debianPackage) {
     need(isOnPath(tool), missing(tool, debianPackage));
   }
 
-  static void need(boolean available, String remedy) {
+  public static void need(boolean available, String remedy) {
     assumeTrue(available, remedy);
   }
 

@@ -13,7 +13,7 @@ import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 
 /** One host of a lab: its files, its daemon, its cables and its power. */
-final class LabHost {
+public final class LabHost {
   /**
    * heartbeat4j runs at realtime priority 2. Heartbeat 3.0.6 defaults to 1, and its processes that
    * send and receive run one level below its {@code rtprio}.
@@ -35,32 +35,32 @@ final class LabHost {
     this.namespaces = new HostNamespaces(disk());
   }
 
-  String name() {
+  public String name() {
     return name;
   }
 
-  String address() {
+  public String address() {
     return address;
   }
 
-  HostNamespaces namespaces() {
+  public HostNamespaces namespaces() {
     return namespaces;
   }
 
   // --- files ------------------------------------------------------------------------------
 
   /** Writes an ha.cf with which the daemons of other labs cannot starve this host's daemon. */
-  void writeHaCf(String text) {
+  public void writeHaCf(String text) {
     write("ha.d/ha.cf", "rw-r--r--", program == Program.C ? text + HEARTBEAT3_PRIORITY : text);
   }
 
   /** For a host that will change to heartbeat4j, which would otherwise starve other labs. */
-  void useDefaultPriority() {
+  public void useDefaultPriority() {
     write("ha.d/ha.cf", "rw-r--r--", read("ha.d/ha.cf").replace(HEARTBEAT3_PRIORITY, ""));
   }
 
   /** Writes a file below ha.d, init.d, lib or etc of the host's disk. */
-  void write(String path, String permissions, String text) {
+  public void write(String path, String permissions, String text) {
     Path file = resolve(path);
     try {
       Files.createDirectories(file.getParent());
@@ -73,7 +73,7 @@ final class LabHost {
   }
 
   /** Reads a file that {@link #write} could have written. */
-  String read(String path) {
+  public String read(String path) {
     try {
       return Files.readString(resolve(path));
     } catch (IOException e) {
@@ -81,7 +81,7 @@ final class LabHost {
     }
   }
 
-  void remove(String path) {
+  public void remove(String path) {
     try {
       Files.delete(resolve(path));
     } catch (IOException e) {
@@ -90,7 +90,7 @@ final class LabHost {
   }
 
   /** A log below /var/log; empty when it is not there yet. */
-  String log(String file) {
+  public String log(String file) {
     Path log = disk().resolve("log").resolve(file);
     try {
       return Files.exists(log) ? Files.readString(log, StandardCharsets.ISO_8859_1) : "";
@@ -100,16 +100,16 @@ final class LabHost {
   }
 
   /** The daemon writes ha-log in the background, so a line may come after its effects. */
-  void awaitLog(String text) {
+  public void awaitLog(String text) {
     lab.await(name + " logs: " + text, () -> log("ha-log").contains(text));
   }
 
   /** Whether there is such a file on the host's disk. */
-  boolean has(String path) {
+  public boolean has(String path) {
     return Files.exists(resolve(path));
   }
 
-  byte[] bytes(String path) {
+  public byte[] bytes(String path) {
     try {
       return Files.readAllBytes(resolve(path));
     } catch (IOException e) {
@@ -118,7 +118,7 @@ final class LabHost {
   }
 
   /** Deletes all logs of the host. */
-  void deleteLogs() {
+  public void deleteLogs() {
     try (Stream<Path> logs = Files.list(disk().resolve("log"))) {
       for (Path log : logs.toList()) {
         Files.delete(log);
@@ -139,19 +139,19 @@ final class LabHost {
   }
 
   /** The Heartbeat implementation that is installed on this host. */
-  Program program() {
+  public Program program() {
     return program;
   }
 
   /** Installs the other program in place; files, identity and running services stay. */
-  final void install(Program other) {
+  public final void install(Program other) {
     program = other;
     daemon = List.of(other.daemon(), "-f");
   }
 
   // --- commands and the daemon --------------------------------------------------------------
 
-  Shell.Output run(String... command) {
+  public Shell.Output run(String... command) {
     return namespaces
         .run(lab.hostEnvironment(), command)
         // The script reports that the host is off.
@@ -159,14 +159,14 @@ final class LabHost {
   }
 
   /** Runs one of heartbeat's own commands. */
-  Shell.Output command(String command, String... arguments) {
+  public Shell.Output command(String command, String... arguments) {
     List<String> words = new ArrayList<>(List.of(program.command(command)));
     words.addAll(List.of(arguments));
     return run(words.toArray(String[]::new));
   }
 
   /** Runs a command in the background; its output goes to that file below /var/log. */
-  void runInBackground(String log, String... command) {
+  public void runInBackground(String log, String... command) {
     List<String> words =
         new ArrayList<>(List.of("sh", "-c", "exec setsid \"$@\" </dev/null >$0 2>&1 &", file(log)));
     words.addAll(List.of(command));
@@ -192,7 +192,7 @@ final class LabHost {
   }
 
   /** Runs test code in the host's network namespace; an exception fails the test. */
-  <T> T inNetwork(Callable<T> code) {
+  public <T> T inNetwork(Callable<T> code) {
     try {
       return NetworkNamespace.callIn(namespaces.process().orElseThrow(), code);
     } catch (Exception e) {
@@ -206,98 +206,98 @@ final class LabHost {
     return words;
   }
 
-  void startDaemon() {
+  public void startDaemon() {
     lab.script(scriptArguments("start", daemon.toArray(String[]::new))).mustSucceed();
   }
 
   /** Sets the command that {@link #startDaemon} runs. */
-  void setDaemon(List<String> command) {
+  public void setDaemon(List<String> command) {
     daemon = List.copyOf(command);
   }
 
-  boolean daemonRuns() {
+  public boolean daemonRuns() {
     return namespaces.daemon().isPresent();
   }
 
   /** Sends SIGTERM to the daemon, as systemctl stop does, without waiting for it to exit. */
-  void endDaemon() {
+  public void endDaemon() {
     String pid =
         namespaces.daemon().orElseThrow(() -> new AssertionError("no daemon runs on " + name));
     run("kill", pid).mustSucceed();
   }
 
-  void kill() {
+  public void kill() {
     lab.script("kill", name).mustSucceed();
   }
 
-  void pause() {
+  public void pause() {
     lab.script("pause", name).mustSucceed();
   }
 
-  void resume() {
+  public void resume() {
     lab.script("resume", name).mustSucceed();
   }
 
   /** Like {@link #pause}, but with the cgroup freezer. */
-  void freeze() {
+  public void freeze() {
     lab.script("freeze", name).mustSucceed();
   }
 
-  void thaw() {
+  public void thaw() {
     lab.script("thaw", name).mustSucceed();
   }
 
   // --- power and cables ---------------------------------------------------------------------
 
-  void powerCut() {
+  public void powerCut() {
     lab.script("power_cut", name).mustSucceed();
   }
 
-  void powerOn() {
+  public void powerOn() {
     lab.script("power_on", name).mustSucceed();
     lab.awaitBoot(this);
   }
 
   /** "on" or "off". */
-  String power() {
+  public String power() {
     return namespaces.process().isPresent() ? "on" : "off";
   }
 
-  void cut(String link, String direction) {
+  public void cut(String link, String direction) {
     lab.script("cut", name, link, direction).mustSucceed();
   }
 
   /** Drops all packets in both directions, while the carrier stays up. */
-  void silence(String link) {
+  public void silence(String link) {
     cut(link, "out");
     cut(link, "in");
   }
 
-  void heal(String link) {
+  public void heal(String link) {
     lab.script("heal", name, link).mustSucceed();
   }
 
   /** Drops packets to the other host ("out"), from it ("in"), or in both directions ("both"). */
-  void partitionFrom(LabHost other, String direction) {
+  public void partitionFrom(LabHost other, String direction) {
     lab.script("part", name, other.name(), direction).mustSucceed();
   }
 
-  void reconnectTo(LabHost other) {
+  public void reconnectTo(LabHost other) {
     lab.script("join", name, other.name()).mustSucceed();
   }
 
   /** Removes the network interface from the running host. */
-  void removeInterface(String link) {
+  public void removeInterface(String link) {
     run("ip", "link", "del", link).mustSucceed();
   }
 
   /** Recreates the network interface, with its address and its link to the switch. */
-  void restoreInterface(String link) {
+  public void restoreInterface(String link) {
     lab.script("card", name, link).mustSucceed();
   }
 
   /** Gives eth0 an IPv6 address that ends like its IPv4 address, such as 2001:db8::5. */
-  void addIpv6() {
+  public void addIpv6() {
     String last = address.substring(address.lastIndexOf('.') + 1);
     run("ip", "addr", "add", "2001:db8::" + last + "/64", "dev", "eth0", "nodad").mustSucceed();
   }
@@ -305,12 +305,12 @@ final class LabHost {
   // --- what an operator sees ----------------------------------------------------------------
 
   /** The answer of cl_status rscstatus: none, local, foreign, all or transition. */
-  String rscStatus() {
+  public String rscStatus() {
     return clStatus("rscstatus");
   }
 
   /** The status that this host reports for the other node, such as active or dead. */
-  String statusOf(LabHost other) {
+  public String statusOf(LabHost other) {
     return clStatus("nodestatus", other.name);
   }
 
@@ -323,7 +323,7 @@ final class LabHost {
   }
 
   /** False while the host is off. */
-  boolean holds(String virtualIp) {
+  public boolean holds(String virtualIp) {
     return namespaces
         .runInNetwork(lab.hostEnvironment(), "ip", "-o", "addr", "show", "to", virtualIp)
         .filter(output -> output.exit() == 0 && !output.line().isEmpty())
@@ -331,7 +331,7 @@ final class LabHost {
   }
 
   /** Whether the test service of that name runs here. */
-  boolean serves(String service) {
+  public boolean serves(String service) {
     return namespaces.has("/run/svc-" + service);
   }
 
@@ -339,11 +339,11 @@ final class LabHost {
    * Configures an action of test/lab/Svc. The arguments "p", "start", "exit", "1" make the start of
    * service p fail.
    */
-  void setBehavior(String service, String action, String what, String value) {
+  public void setBehavior(String service, String action, String what, String value) {
     write("ha.d/svc/" + service + "." + action + "." + what, "rw-r--r--", value + "\n");
   }
 
-  void clearBehavior(String service, String action, String what) {
+  public void clearBehavior(String service, String action, String what) {
     remove("ha.d/svc/" + service + "." + action + "." + what);
   }
 }

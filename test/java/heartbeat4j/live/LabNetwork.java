@@ -16,14 +16,14 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** Reads and changes the network configuration of one lab host through netlink. */
-final class LabNetwork {
+public final class LabNetwork {
   private final LabHost host;
 
-  LabNetwork(LabHost host) {
+  public LabNetwork(LabHost host) {
     this.host = host;
   }
 
-  <T> T withNetlink(Function<Netlink, T> operation) {
+  public <T> T withNetlink(Function<Netlink, T> operation) {
     return host.inNetwork(
         () -> {
           try (Netlink netlink = Netlink.open()) {
@@ -32,41 +32,41 @@ final class LabNetwork {
         });
   }
 
-  static <T> T requireSuccess(NetlinkAnswer<T> answer) {
+  public static <T> T requireSuccess(NetlinkAnswer<T> answer) {
     return switch (answer) {
       case NetlinkAnswer.Success<T>(T value) -> value;
       case NetlinkAnswer.Refused<T>(int _, String reason) -> throw new AssertionError(reason);
     };
   }
 
-  InterfaceState eth0() {
+  public InterfaceState eth0() {
     return withNetlink(netlink -> requireSuccess(netlink.listInterfaces())).stream()
         .filter(state -> state.name().equals("eth0"))
         .findFirst()
         .orElseThrow();
   }
 
-  MacAddress mac() {
+  public MacAddress mac() {
     return eth0().mac().orElseThrow();
   }
 
-  Set<MacAddress> macs() {
+  public Set<MacAddress> macs() {
     return withNetlink(netlink -> requireSuccess(netlink.listInterfaces())).stream()
         .flatMap(state -> state.mac().stream())
         .collect(Collectors.toSet());
   }
 
-  Optional<InterfaceAddress> find(String address) {
+  public Optional<InterfaceAddress> find(String address) {
     List<InterfaceAddress> all = withNetlink(netlink -> requireSuccess(netlink.listAddresses()));
     return all.stream().filter(a -> a.address().equals(Ip.of(address))).findFirst();
   }
 
-  boolean has(String address) {
+  public boolean has(String address) {
     return find(address).isPresent();
   }
 
   /** Announces the address on eth0, like a node that has just acquired it. */
-  Outcome announce(String address) {
+  public Outcome announce(String address) {
     InterfaceState eth0 = eth0();
     return host.inNetwork(
         () -> {
@@ -76,15 +76,15 @@ final class LabNetwork {
         });
   }
 
-  AddressChange add(InterfaceAddress address) {
+  public AddressChange add(InterfaceAddress address) {
     return withNetlink(netlink -> netlink.addAddress(address));
   }
 
-  AddressChange refresh(InterfaceAddress address) {
+  public AddressChange refresh(InterfaceAddress address) {
     return withNetlink(netlink -> netlink.refreshAddressLifetime(address));
   }
 
-  AddressChange delete(InterfaceAddress address) {
+  public AddressChange delete(InterfaceAddress address) {
     return withNetlink(netlink -> netlink.deleteAddress(address));
   }
 }

@@ -9,8 +9,8 @@ import java.util.List;
  * Runs a real sshd on each host of a lab. Root and the user {@link #OPERATOR}, who has sudo, can
  * log in from every host to every other. All keys and accounts exist only in the hosts' own /etc.
  */
-final class LabSsh {
-  static final String OPERATOR = "labadmin";
+public final class LabSsh {
+  public static final String OPERATOR = "labadmin";
 
   private static final String SERVER =
       """
@@ -44,25 +44,25 @@ final class LabSsh {
   private LabSsh() {}
 
   /** Call this before building the lab. */
-  static void need() {
+  public static void need() {
     LabCondition.need("sshd", "openssh-server");
     LabCondition.need("sudo", "sudo");
   }
 
   /** Sets up and starts the servers. Their logins find the commands of this build. */
-  static void install(Lab lab) throws IOException {
+  public static void install(Lab lab) throws IOException {
     // The checkout may be private, so the operator reaches it only through sudo.
     lab.hosts().forEach(host -> setCommand(host, host.program().command("ha")));
     installForPackage(lab);
   }
 
   /** Chooses the program that a login to this host finds as {@code ha}. */
-  static void setCommand(LabHost host, String program) {
+  public static void setCommand(LabHost host, String program) {
     host.write("etc/ssh/lab/ha", "rwxr-xr-x", "#!/bin/sh\nexec '%s' \"$@\"\n".formatted(program));
   }
 
   /** As {@link #install}, for hosts that get their commands from the Debian package. */
-  static void installForPackage(Lab lab) throws IOException {
+  public static void installForPackage(Lab lab) throws IOException {
     Path key = lab.directory().resolve("ssh-key");
     Shell.run(List.of("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", key.toString()))
         .mustSucceed();

@@ -15,4 +15,4 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Tag("lab")
 @ExtendWith({LabCondition.class, ScenarioRetry.class})
 @Execution(ExecutionMode.CONCURRENT)
-@interface LabTest {}
+public @interface LabTest {}

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The Java programs in test/lab, compiled once instead of at every start. */
-enum LabTool {
+public enum LabTool {
   CLOUD("Cloud"),
   RELAY("Relay");
 
@@ -24,7 +24,7 @@ enum LabTool {
     this.mainClass = mainClass;
   }
 
-  String[] command(String... arguments) {
+  public String[] command(String... arguments) {
     compile();
     List<String> command = new ArrayList<>(List.of(JDK.resolve("java").toString()));
     command.addAll(JVM_OPTIONS);

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 @LabTest
 @Tag("smoke")
 @Isolated("a daemon without an AOT cache must restart within the 17 s that the example allows")
-class ManualIT {
+public class ManualIT {
   private static final Path PAGES = Path.of("src/site/markdown");
   private static final String UNITS = "/usr/lib/systemd/system/";
   private static final String WITNESS = "carol";

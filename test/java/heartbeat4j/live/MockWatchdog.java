@@ -14,11 +14,11 @@ import java.util.function.Consumer;
  * A watchdog device for one lab host, made of a named pipe. As in Linux, each write and a close
  * without the magic character restart the timer. It stops while the host is off.
  */
-final class MockWatchdog implements AutoCloseable {
-  static final String DEVICE = "/etc/ha.d/watchdog";
+public final class MockWatchdog implements AutoCloseable {
+  public static final String DEVICE = "/etc/ha.d/watchdog";
 
   /** For ha.cf. */
-  static final String LINES = "watchdog " + DEVICE + "\nself_fence watchdog";
+  public static final String LINES = "watchdog " + DEVICE + "\nself_fence watchdog";
 
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
@@ -39,7 +39,7 @@ final class MockWatchdog implements AutoCloseable {
   }
 
   /** Creates the device on a running host; {@code reset} runs on the timer's thread. */
-  static MockWatchdog install(Lab lab, LabHost host, Consumer<LabHost> reset) {
+  public static MockWatchdog install(Lab lab, LabHost host, Consumer<LabHost> reset) {
     host.run("mkfifo", "-m", "666", DEVICE).mustSucceed();
     InputStream pipe = open(lab.directory().resolve(host.name()).resolve("ha.d/watchdog"));
     MockWatchdog watchdog = new MockWatchdog(host, reset);
@@ -111,11 +111,11 @@ final class MockWatchdog implements AutoCloseable {
   }
 
   /** Stops the timer until the next write, as when a BMC restarts. */
-  void loseTimer() {
+  public void loseTimer() {
     powerCut();
   }
 
-  void awaitFeeds(Lab lab, int count) {
+  public void awaitFeeds(Lab lab, int count) {
     int before = feedCount();
     lab.await("the watchdog is fed", () -> feedCount() >= before + count);
   }
@@ -125,11 +125,11 @@ final class MockWatchdog implements AutoCloseable {
   }
 
   /** Whether the device was closed after the magic character. */
-  synchronized boolean isDisarmed() {
+  public synchronized boolean isDisarmed() {
     return disarmed;
   }
 
-  synchronized boolean isRunning() {
+  public synchronized boolean isRunning() {
     return running;
   }
 

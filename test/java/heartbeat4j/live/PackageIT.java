@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /** The Debian package: in Heartbeat's place, updated under a running pair, and taken away. */
 @LabTest
 @Order(1)
-class PackageIT {
+public class PackageIT {
   private static final String UNIT = "heartbeat.service";
   private static final String PACKAGE = "/var/log/heartbeat4j.deb";
 
@@ -41,7 +41,7 @@ class PackageIT {
       """;
 
   /** The package that this build has made. */
-  static Path builtPackage() throws IOException {
+  public static Path builtPackage() throws IOException {
     Path target = Program.HOME.toAbsolutePath().getParent();
     Optional<Path> found;
     try (Stream<Path> files = Files.list(target)) {

@@ -6,7 +6,7 @@ import java.nio.file.Path;
  * The implementations on the two hosts, primary first: C is Heartbeat 3.0.6, J is heartbeat4j. CC
  * runs no code of this project; it is the control which shows that a test describes Heartbeat 3.
  */
-enum Pair {
+public enum Pair {
   CC(Program.C, Program.C),
   CJ(Program.C, Program.JAVA),
   JC(Program.JAVA, Program.C),
@@ -20,7 +20,7 @@ enum Pair {
     this.other = other;
   }
 
-  static Pair underTest() {
+  public static Pair underTest() {
     return switch (Program.underTest()) {
       case JAVA -> JJ;
       case C -> CC;
@@ -32,7 +32,7 @@ enum Pair {
     return index == 0 ? first : other;
   }
 
-  boolean isMixed() {
+  public boolean isMixed() {
     return first != other;
   }
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.support.ParameterDeclarations;
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)
 @ArgumentsSource(Pairs.Provider.class)
-@interface Pairs {
+public @interface Pairs {
   Pair[] value() default {Pair.CC, Pair.CJ, Pair.JC, Pair.JJ};
 
   /** Supplies the pairs to JUnit. */

@@ -9,7 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 /** A series of planned moves, requested on either node, with every pair of programs. */
 @LabTest
 @Order(1)
-class PlannedMovesIT {
+public class PlannedMovesIT {
   @ParameterizedTest
   @Pairs
   void onlyTheRequestedGroupsMove(Pair pair) {
@@ -55,7 +55,7 @@ class PlannedMovesIT {
     rows.record(11, "ok");
   }
 
-  static final String[] TO_SECONDARY = {
+  public static final String[] TO_SECONDARY = {
     "primary p2 stop", "primary p1 stop", "secondary p1 start", "secondary p2 start"
   };
   static final String[] TO_PRIMARY = {

@@ -12,11 +12,11 @@ import java.util.concurrent.CopyOnWriteArrayList;
  * A mock fence device for fence_command. Its script creates a request file; a thread of the test
  * cuts the target's power and deletes the file as confirmation.
  */
-final class PowerSwitch implements AutoCloseable {
-  static final String PATH = "/etc/ha.d/fence";
+public final class PowerSwitch implements AutoCloseable {
+  public static final String PATH = "/etc/ha.d/fence";
 
   /** The {@code ha.cf} directive that configures this fence device. */
-  static final String LINE = "fence_command timeout=30s " + PATH;
+  public static final String LINE = "fence_command timeout=30s " + PATH;
 
   private static final String SCRIPT =
       """
@@ -36,11 +36,11 @@ final class PowerSwitch implements AutoCloseable {
   }
 
   /** Installs the script; call it before any daemon starts. */
-  static void install(Lab lab) {
+  public static void install(Lab lab) {
     lab.hosts().forEach(host -> host.write("ha.d/fence", "rwxr-xr-x", SCRIPT));
   }
 
-  static PowerSwitch of(Lab lab) {
+  public static PowerSwitch of(Lab lab) {
     PowerSwitch power = new PowerSwitch(lab);
     power.thread.setDaemon(true);
     power.thread.start();
@@ -76,12 +76,12 @@ final class PowerSwitch implements AutoCloseable {
   }
 
   /** Delays fencing during the action: the lab cannot cut the power of a host while it boots. */
-  synchronized void exclusively(Runnable action) {
+  public synchronized void exclusively(Runnable action) {
     action.run();
   }
 
   /** The names of the fenced hosts, in order. */
-  List<String> fencedHosts() {
+  public List<String> fencedHosts() {
     return List.copyOf(fencedHosts);
   }
 

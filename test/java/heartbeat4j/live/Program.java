@@ -5,22 +5,22 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** The implementation under test: heartbeat4j as built, or Debian's Heartbeat 3 as the control. */
-enum Program {
+public enum Program {
   JAVA,
   C;
 
-  static final Path HOME = Path.of(System.getProperty("heartbeat.home", "target/heartbeat"));
+  public static final Path HOME = Path.of(System.getProperty("heartbeat.home", "target/heartbeat"));
 
-  static Program underTest() {
+  public static Program underTest() {
     return valueOf(System.getProperty("lab.program", "JAVA"));
   }
 
-  String daemon() {
+  public String daemon() {
     return command("heartbeat");
   }
 
   /** The full path of one of the commands that both programs have. */
-  String command(String name) {
+  public String command(String name) {
     return switch (this) {
       case JAVA -> HOME.toAbsolutePath().resolve("bin").resolve(name).toString();
       case C ->
@@ -33,7 +33,7 @@ enum Program {
   }
 
   /** What a fresh installation puts into /etc/ha.d. */
-  Path etc() {
+  public Path etc() {
     return switch (this) {
       case JAVA -> HOME.toAbsolutePath().resolve("etc/ha.d");
       case C -> Path.of("/etc/ha.d");
@@ -46,7 +46,7 @@ enum Program {
   }
 
   /** Copies this build to where every user can run it; the checkout may be private. */
-  static Path publicCopy(Path directory) {
+  public static Path publicCopy(Path directory) {
     Path copy = directory.resolve("heartbeat");
     Shell.run(List.of("cp", "-a", HOME + "/.", copy.toString())).mustSucceed();
     Shell.run(List.of("chmod", "-R", "a+rX", directory.toString())).mustSucceed();

@@ -14,7 +14,7 @@ import java.util.TreeMap;
  * HTTP clients that request a page continuously, each time over a new connection, and count the
  * responses and failures.
  */
-final class RequestLoad {
+public final class RequestLoad {
   private static final int CLIENTS = 8;
 
   /** The default number of requests after which the clients stop. */
@@ -38,7 +38,7 @@ final class RequestLoad {
     return start(clientHost, address, REQUESTS_MAX);
   }
 
-  static RequestLoad start(LabHost clientHost, String address, int requests) {
+  public static RequestLoad start(LabHost clientHost, String address, int requests) {
     RequestLoad load = new RequestLoad(address, requests);
     return clientHost.inNetwork(
         () -> {
@@ -81,7 +81,7 @@ final class RequestLoad {
   }
 
   /** Waits until all requests are made, and returns the number of pages per server. */
-  Map<String, Integer> awaitAll() throws InterruptedException {
+  public Map<String, Integer> awaitAll() throws InterruptedException {
     for (Thread client : clients) {
       client.join();
     }
@@ -89,7 +89,7 @@ final class RequestLoad {
   }
 
   /** Stops the clients, and returns the number of pages per server. */
-  Map<String, Integer> end() throws InterruptedException {
+  public Map<String, Integer> end() throws InterruptedException {
     synchronized (this) {
       left = 0;
     }
@@ -97,7 +97,7 @@ final class RequestLoad {
   }
 
   /** The number of failed requests per exception. */
-  synchronized Map<String, Integer> failures() {
+  public synchronized Map<String, Integer> failures() {
     return Map.copyOf(failures);
   }
 }

@@ -19,16 +19,16 @@ import java.util.function.Supplier;
  * and p2) prefers primary, group s (service s1) prefers secondary. Starts and stops are read from
  * the services' own log, since the latest {@link #mark}.
  */
-final class RowCluster implements AutoCloseable {
+public final class RowCluster implements AutoCloseable {
   static final String RESOURCES = "primary Svc::p1 Svc::p2\nsecondary Svc::s1\n";
 
   private static final List<String> SETTLED =
       List.of("local local", "none all", "all none", "foreign foreign");
 
-  final Pair pair;
-  final Lab lab;
-  final LabHost primary;
-  final LabHost secondary;
+  public final Pair pair;
+  public final Lab lab;
+  public final LabHost primary;
+  public final LabHost secondary;
   private final Cluster cluster;
   private final Map<Integer, List<String>> remarks = new TreeMap<>();
 
@@ -46,7 +46,7 @@ final class RowCluster implements AutoCloseable {
   }
 
   /** Runs a scenario, and then fills its cells of the {@link Interop} table. */
-  static void run(Supplier<RowCluster> factory, Consumer<RowCluster> scenario) {
+  public static void run(Supplier<RowCluster> factory, Consumer<RowCluster> scenario) {
     try (RowCluster rows = factory.get()) {
       scenario.accept(rows);
       rows.publish();
@@ -58,31 +58,31 @@ final class RowCluster implements AutoCloseable {
   }
 
   /** Builds the hosts; nothing runs yet. Later lines overrule the ha.cf of {@link Cluster}. */
-  static RowCluster build(Pair pair, String failback, String... moreLines) {
+  public static RowCluster build(Pair pair, String failback, String... moreLines) {
     return build(pair, failback, 1, moreLines);
   }
 
-  static RowCluster build(Pair pair, String failback, int links, String... moreLines) {
+  public static RowCluster build(Pair pair, String failback, int links, String... moreLines) {
     RowCluster rows = new RowCluster(Cluster.build(pair, failback, links, moreLines));
     rows.writeResources(RESOURCES);
     rows.mark();
     return rows;
   }
 
-  void writeResources(String text) {
+  public void writeResources(String text) {
     lab.hosts().forEach(h -> h.write("ha.d/haresources", "rw-r--r--", text));
   }
 
-  LabHost other(LabHost host) {
+  public LabHost other(LabHost host) {
     return host == primary ? secondary : primary;
   }
 
-  void start() {
+  public void start() {
     lab.hosts().forEach(LabHost::startDaemon);
   }
 
   /** Starts both and waits until each serves its own group. */
-  void coldStart() {
+  public void coldStart() {
     mark();
     start();
     awaitMoves("p", "primary p1 start", "primary p2 start");
@@ -93,7 +93,7 @@ final class RowCluster implements AutoCloseable {
   // --- what moved ---------------------------------------------------------------------------
 
   /** Counts starts and stops from now on. */
-  void mark() {
+  public void mark() {
     since = now();
   }
 
@@ -102,7 +102,7 @@ final class RowCluster implements AutoCloseable {
   }
 
   /** Successful starts, and stops of what ran there, since the mark. */
-  List<SvcLog.Line> moves() {
+  public List<SvcLog.Line> moves() {
     TreeSet<String> running = new TreeSet<>();
     List<SvcLog.Line> moves = new ArrayList<>();
     for (SvcLog.Line line : SvcLog.of(lab).lines()) {
@@ -122,7 +122,7 @@ final class RowCluster implements AutoCloseable {
     return moves;
   }
 
-  List<String> moves(String group) {
+  public List<String> moves(String group) {
     return moves().stream()
         .filter(m -> m.service().startsWith(group))
         .map(SvcLog.Line::call)
@@ -130,66 +130,66 @@ final class RowCluster implements AutoCloseable {
   }
 
   /** Waits until exactly this has happened to the group since the mark, in this order. */
-  void awaitMoves(String group, String... expected) {
+  public void awaitMoves(String group, String... expected) {
     await(group + " moves: " + List.of(expected), () -> moves(group).size() >= expected.length);
     assertEquals(List.of(expected), moves(group), lab::diagnostics);
   }
 
   /** Asserts that the first start or stop came at least this long after the mark. */
-  void assertNotBefore(Duration wait) {
+  public void assertNotBefore(Duration wait) {
     double first = moves().stream().mapToDouble(SvcLog.Line::at).min().orElseThrow();
     assertTrue(first - since >= wait.toMillis() / 1000.0, lab::diagnostics);
   }
 
   /** Asserts the exact number of starts and stops since the mark. */
-  void assertMoved(int count) {
+  public void assertMoved(int count) {
     // A service is running shortly before its script logs the result.
     await(count + " moves", () -> moves().size() >= count);
     assertEquals(count, moves().size(), lab::diagnostics);
   }
 
   /** Waits for the given time, then asserts the number of starts and stops. */
-  void assertMovedAfter(Duration time, int count) {
+  public void assertMovedAfter(Duration time, int count) {
     long end = System.nanoTime() + time.toNanos();
     lab.await(time + " have passed", () -> System.nanoTime() - end >= 0);
     assertMoved(count);
   }
 
   /** Asserts that all stops since the mark came before the first start. */
-  void assertStopsBeforeStarts() {
+  public void assertStopsBeforeStarts() {
     List<String> actions = moves().stream().map(SvcLog.Line::action).toList();
     Safety.check(
         () ->
             assertEquals(actions.stream().sorted().toList().reversed(), actions, lab::diagnostics));
   }
 
-  long starts() {
+  public long starts() {
     return moves().stream().filter(m -> m.action().equals("start")).count();
   }
 
   /** How often a script was called since the mark, such as "primary p2 stop". */
-  long calls(String what) {
+  public long calls(String what) {
     return SvcLog.of(lab).lines().stream()
         .filter(l -> l.isBegin() && l.at() > since && l.call().equals(what))
         .count();
   }
 
   /** Records a power cut, which ends the host's services without a script call. */
-  void recordPowerCut(LabHost host) {
+  public void recordPowerCut(LabHost host) {
     powerCutAt.put(host.name(), now());
   }
 
-  String nodeStatus(LabHost host, String node) {
+  public String nodeStatus(LabHost host, String node) {
     return host.command("cl_status", "nodestatus", node).line();
   }
 
   /** The time from the mark to the latest move, for the table. */
-  String elapsedRemark() {
+  public String elapsedRemark() {
     double last = moves().stream().mapToDouble(SvcLog.Line::at).max().orElse(since);
     return String.format(Locale.ROOT, "ok %.1f s", last - since);
   }
 
-  void await(String fact, BooleanSupplier holds) {
+  public void await(String fact, BooleanSupplier holds) {
     long begin = System.nanoTime();
     lab.await(
         fact,
@@ -208,39 +208,39 @@ final class RowCluster implements AutoCloseable {
   private static final long LOST_AFTER = Duration.ofSeconds(25).toNanos();
 
   /** Waits until both have settled on these answers of cl_status rscstatus. */
-  void awaitRscStatus(String ofPrimary, String ofSecondary) {
+  public void awaitRscStatus(String ofPrimary, String ofSecondary) {
     await(
         "primary holds " + ofPrimary + ", secondary holds " + ofSecondary,
         () -> primary.rscStatus().equals(ofPrimary) && secondary.rscStatus().equals(ofSecondary));
   }
 
   /** Waits until that host, the only live one, has settled on everything. */
-  void awaitAll(LabHost host) {
+  public void awaitAll(LabHost host) {
     await(host.name() + " holds all", () -> host.rscStatus().equals("all"));
   }
 
-  void assertAddressOn(LabHost owner) {
+  public void assertAddressOn(LabHost owner) {
     cluster.assertAddressOn(owner);
   }
 
-  void awaitLog(LabHost host, String text) {
+  public void awaitLog(LabHost host, String text) {
     await(host.name() + " logs: " + text, () -> host.log("ha-log").contains(text));
   }
 
   /** Waits until the script has been called since the mark. */
-  void awaitBegin(LabHost host, String service, String action) {
+  public void awaitBegin(LabHost host, String service, String action) {
     String what = host.name() + " " + service + " " + action;
     await(what + " begins", () -> calls(what) > 0);
   }
 
-  void awaitRuns(LabHost host, String... services) {
+  public void awaitRuns(LabHost host, String... services) {
     await(
         List.of(services) + " run on " + host.name(),
         () -> List.of(services).stream().allMatch(host::serves));
   }
 
   /** Waits until each service runs on exactly one node and no handover is in progress. */
-  void awaitOneOwnerEach() {
+  public void awaitOneOwnerEach() {
     await(
         "each group runs once, and both nodes agree",
         () ->
@@ -249,7 +249,7 @@ final class RowCluster implements AutoCloseable {
   }
 
   /** Moves each group back to its preferred node, from any settled state. */
-  void failBack() {
+  public void failBack() {
     failBack(primary, "p1");
     failBack(secondary, "s1");
     awaitRscStatus("local", "local");
@@ -263,25 +263,25 @@ final class RowCluster implements AutoCloseable {
     }
   }
 
-  boolean runsNowhere(String service) {
+  public boolean runsNowhere(String service) {
     return cluster.owners(service).isEmpty();
   }
 
-  boolean runsOnce(String service) {
+  public boolean runsOnce(String service) {
     return cluster.owners(service).size() == 1;
   }
 
-  void record(int row, String remark) {
+  public void record(int row, String remark) {
     remarks.computeIfAbsent(row, _ -> new ArrayList<>()).add(remark);
   }
 
   /** Records a row in which heartbeat4j, if it is the deciding node, improves on C. */
-  void record(int row, LabHost decidingHost, String better) {
+  public void record(int row, LabHost decidingHost, String better) {
     record(row, decidingHost.program() == Program.JAVA ? "ok, better: " + better : "ok");
   }
 
   /** Asserts that no service ever ran on two hosts and that C logged no complaint. */
-  void assertClean(CLog.Tolerated... tolerated) {
+  public void assertClean(CLog.Tolerated... tolerated) {
     SvcLog.of(lab).assertNeverOnTwoHosts();
     CLog.assertClean(lab, tolerated);
   }

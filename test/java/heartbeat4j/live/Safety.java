@@ -10,11 +10,11 @@ import java.util.Optional;
  * Safety assertions, and their results across all attempts of one test. {@link ScenarioRetry} can
  * excuse a defect of Heartbeat 3.0.6, but never a resource that was active on two hosts.
  */
-final class Safety {
+public final class Safety {
   private static final ThreadLocal<Safety> CURRENT = ThreadLocal.withInitial(Safety::new);
 
   /** Not an {@link AssertionError}, so that code which retries after one does not catch it. */
-  static final class Violation extends Error {
+  public static final class Violation extends Error {
     private static final long serialVersionUID = 1L;
 
     private Violation(AssertionError cause) {
@@ -35,7 +35,7 @@ final class Safety {
   private Optional<Violation> violation = Optional.empty();
 
   /** Runs an assertion whose failure is final. */
-  static void check(Runnable assertion) {
+  public static void check(Runnable assertion) {
     try {
       assertion.run();
     } catch (AssertionError failure) {
@@ -44,7 +44,7 @@ final class Safety {
   }
 
   /** Records a violation, which the caller throws. */
-  static Violation violation(String message) {
+  public static Violation violation(String message) {
     return current().recordViolation(new AssertionError(message));
   }
 

@@ -15,16 +15,16 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** One daemon with private directories on the loopback interface, for single-host tests. */
-final class Sandbox implements AutoCloseable {
-  final Path directory;
+public final class Sandbox implements AutoCloseable {
+  public final Path directory;
   private final int port;
   private final Map<String, String> environment = new TreeMap<>();
 
-  Sandbox() {
+  public Sandbox() {
     this(freePort());
   }
 
-  Sandbox(int port) {
+  public Sandbox(int port) {
     this.port = port;
     try {
       // World-readable, because some tests run commands as an unprivileged user.
@@ -48,7 +48,7 @@ final class Sandbox implements AutoCloseable {
         "#!/bin/sh\ncase $1 in status) echo stopped; exit 3 ;; esac\n");
   }
 
-  static String host() {
+  public static String host() {
     try {
       return Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
     } catch (IOException e) {
@@ -66,7 +66,7 @@ final class Sandbox implements AutoCloseable {
   }
 
   /** An ha.cf whose peer never starts. */
-  String haCf() {
+  public String haCf() {
     return """
         logfile %s/ha-log
         keepalive 200ms
@@ -81,11 +81,11 @@ final class Sandbox implements AutoCloseable {
         .formatted(directory, port, host());
   }
 
-  void set(String variable, Path directory) {
+  public void set(String variable, Path directory) {
     environment.put(variable, directory.toString());
   }
 
-  Path directory(String name) {
+  public Path directory(String name) {
     try {
       return Files.createDirectories(directory.resolve(name));
     } catch (IOException e) {
@@ -93,7 +93,7 @@ final class Sandbox implements AutoCloseable {
     }
   }
 
-  void write(String name, String permissions, String text) {
+  public void write(String name, String permissions, String text) {
     Path file = directory.resolve(name);
     try {
       Files.createDirectories(file.getParent());
@@ -104,7 +104,7 @@ final class Sandbox implements AutoCloseable {
     }
   }
 
-  String read(String name) {
+  public String read(String name) {
     try {
       return Files.readString(directory.resolve(name), StandardCharsets.ISO_8859_1);
     } catch (NoSuchFileException _) {
@@ -115,7 +115,7 @@ final class Sandbox implements AutoCloseable {
   }
 
   /** The files in the run and state directories, except the directories for script output. */
-  List<String> leftoverFiles() {
+  public List<String> leftoverFiles() {
     List<String> all = new ArrayList<>();
     for (String name : List.of("run", "lib")) {
       try (Stream<Path> files = Files.list(directory(name))) {
@@ -138,49 +138,49 @@ final class Sandbox implements AutoCloseable {
   }
 
   /** Runs any program with this daemon's folders in its environment. */
-  Shell.Output run(String... command) {
+  public Shell.Output run(String... command) {
     return Shell.run(environment, List.of(command));
   }
 
-  Shell.Output heartbeat(String... switches) {
+  public Shell.Output heartbeat(String... switches) {
     return command("heartbeat", switches);
   }
 
-  Shell.Output command(String name, String... arguments) {
+  public Shell.Output command(String name, String... arguments) {
     List<String> words = new ArrayList<>(List.of(Program.JAVA.command(name)));
     words.addAll(List.of(arguments));
     return Shell.run(environment, words);
   }
 
   /** Starts in the background; on return the daemon is up. */
-  Shell.Output start() {
+  public Shell.Output start() {
     return heartbeat().mustSucceed();
   }
 
-  String pid() {
+  public String pid() {
     return read("run/heartbeat.pid").strip();
   }
 
-  void signal(String name) {
+  public void signal(String name) {
     run("kill", "-" + name, pid()).mustSucceed();
   }
 
-  void awaitLog(String text) {
+  public void awaitLog(String text) {
     Await.until("the log says: " + text, () -> read("ha-log"), () -> hasLogged(text));
   }
 
   /** Waits until client programs such as cl_status can sign on. */
-  void awaitJoined() {
+  public void awaitJoined() {
     Path socket = directory.resolve("run/register");
     Await.until("clients may sign on", () -> read("ha-log"), () -> Files.exists(socket));
   }
 
-  boolean hasLogged(String text) {
+  public boolean hasLogged(String text) {
     return read("ha-log").contains(text);
   }
 
   /** Mounts a tmpfs on that directory. */
-  Path mount(String name, String options) {
+  public Path mount(String name, String options) {
     Path at = directory(name);
     run("mount", "-t", "tmpfs", "-o", options, "tmpfs", at.toString()).mustSucceed();
     return at;

@@ -12,14 +12,14 @@ import org.junit.platform.commons.support.ReflectionSupport;
  * its scripts write to its FIFO at the same time, their messages are corrupted, and a group may
  * stay down or the node in transition forever. A {@link Safety} violation is never retried.
  */
-final class ScenarioRetry implements InvocationInterceptor {
+public final class ScenarioRetry implements InvocationInterceptor {
   private static final int ATTEMPTS_MAX = 4;
 
   /** An expected state was not reached after C lost a message of its own scripts. */
-  static final class LostScriptMessage extends AssertionError {
+  public static final class LostScriptMessage extends AssertionError {
     private static final long serialVersionUID = 1L;
 
-    LostScriptMessage(String fact, String diagnostics) {
+    public LostScriptMessage(String fact, String diagnostics) {
       super("C lost a message of its own scripts; never came: " + fact + "\n" + diagnostics);
     }
   }

@@ -31,11 +31,11 @@ public final class Shell {
     }
   }
 
-  static Output run(List<String> command) {
+  public static Output run(List<String> command) {
     return run(Map.of(), command);
   }
 
-  static Output run(Map<String, String> environment, List<String> command) {
+  public static Output run(Map<String, String> environment, List<String> command) {
     return run(environment, command, RUN_MAX);
   }
 

@@ -4,7 +4,7 @@ import org.junit.jupiter.api.Test;
 
 /** A host that is up but whose heartbeats do not arrive is reported with the likely cause. */
 @LabTest
-class SilentHostIT {
+public class SilentHostIT {
   private static final String RULES =
       "add table inet closed;"
           + " add chain inet closed in { type filter hook input priority 0; };"
@@ -41,7 +41,7 @@ class SilentHostIT {
   }
 
   /** Waits until the log and both forms of the status contain the text. */
-  static void awaitReported(Cluster cluster, LabHost host, String text) {
+  public static void awaitReported(Cluster cluster, LabHost host, String text) {
     cluster.lab.await(
         host.name() + " reports: " + text,
         () ->

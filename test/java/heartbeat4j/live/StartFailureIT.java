@@ -7,7 +7,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 
 /** The start of a resource fails: its group is stopped again, whatever runs on the other node. */
 @LabTest
-class StartFailureIT {
+public class StartFailureIT {
   private static final String GIVING_UP = "Giving up resources due to failure of Svc::p2";
 
   @ParameterizedTest
@@ -32,8 +32,8 @@ class StartFailureIT {
         });
   }
 
-  /** The last step of {@link LinkLossIT}, which leaves each group on its preferred node. */
-  static void failedTakeoverLeavesTheOtherGroupAlone(RowCluster rows) {
+  /** The last step of {@code LinkLossIT}, which leaves each group on its preferred node. */
+  public static void failedTakeoverLeavesTheOtherGroupAlone(RowCluster rows) {
     long position = CLog.position(rows.lab);
     rows.secondary.setBehavior("p2", "start", "exit", "1");
     rows.mark();

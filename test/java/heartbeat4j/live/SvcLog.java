@@ -8,23 +8,23 @@ import java.util.List;
 import java.util.TreeSet;
 
 /** The logs that test/lab/Svc has written on all hosts, merged by time. */
-record SvcLog(List<Line> lines) {
-  SvcLog {
+public record SvcLog(List<Line> lines) {
+  public SvcLog {
     lines = List.copyOf(lines);
   }
 
   /** One line; {@code exit} is empty where an action begins. */
-  record Line(double at, String host, String service, String action, String exit) {
-    boolean isBegin() {
+  public record Line(double at, String host, String service, String action, String exit) {
+    public boolean isBegin() {
       return exit.isEmpty();
     }
 
-    String call() {
+    public String call() {
       return host + " " + service + " " + action;
     }
   }
 
-  static SvcLog of(Lab lab) {
+  public static SvcLog of(Lab lab) {
     List<Line> lines = new ArrayList<>();
     lab.hosts().forEach(h -> h.log("svc.log").lines().map(SvcLog::parse).forEach(lines::add));
     lines.sort(Comparator.comparingDouble(Line::at));
@@ -42,14 +42,14 @@ record SvcLog(List<Line> lines) {
   }
 
   /** The successful starts and stops in order of their end, such as "primary p start". */
-  List<String> completedCalls() {
+  public List<String> completedCalls() {
     return lines.stream()
         .filter(l -> l.exit().equals("0") && !l.action().equals("status"))
         .map(Line::call)
         .toList();
   }
 
-  long count(String host, String service, String action) {
+  public long count(String host, String service, String action) {
     String what = host + " " + service + " " + action;
     return lines.stream().filter(l -> l.isBegin() && l.call().equals(what)).count();
   }
@@ -58,12 +58,12 @@ record SvcLog(List<Line> lines) {
    * Fails when a service began to start on a host before another host had finished stopping it.
    * Only for scenarios in which every host stays alive.
    */
-  void assertNeverOnTwoHosts() {
+  public void assertNeverOnTwoHosts() {
     Safety.assertNoOverlap(Safety.Subject.SERVICE, overlaps());
   }
 
   /** A safety assertion, for a host that must wait for fencing or may own nothing. */
-  void assertNotStarted(String host, String service) {
+  public void assertNotStarted(String host, String service) {
     Safety.check(() -> assertEquals(0, count(host, service, "start"), lines::toString));
   }
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /** The shipped unit, run by a real systemd on each host. */
 @LabTest
 @Order(1)
-class SystemdIT {
+public class SystemdIT {
   private static final String UNIT_DIRECTORY = "/etc/systemd/system/";
   private static final String UNIT = "heartbeat.service";
 
@@ -24,7 +24,7 @@ class SystemdIT {
   private static final String LONG_TIMES = "initdead 120\ndeadtime 90\naddress_lease 70";
 
   /** Installs the unit, with these lines in a drop-in for its service section. */
-  static void install(LabHost host, String... lines) {
+  public static void install(LabHost host, String... lines) {
     String home = host.program().command("ha").replaceAll("/bin/ha$", "");
     String edit = "sed s,/usr/sbin/,%s/bin/, %s/share/heartbeat.service >" + UNIT_DIRECTORY + UNIT;
     host.run("sh", "-c", edit.formatted(home, home)).mustSucceed();

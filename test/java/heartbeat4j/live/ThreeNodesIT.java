@@ -11,16 +11,16 @@ import org.junit.jupiter.api.Test;
 /** Three heartbeat4j nodes: the majority owns all groups, and nothing runs twice. */
 @LabTest
 @Order(1)
-class ThreeNodesIT {
+public class ThreeNodesIT {
   private static final List<String> NAMES = List.of("alpha", "beta", "gamma");
-  static final String RESOURCES =
+  public static final String RESOURCES =
       """
             alpha,gamma,beta 198.51.100.100/24/eth0 Svc::a
             beta Svc::b
             gamma Svc::c
             """;
 
-  static Lab build(String members, String failback, String resources) {
+  public static Lab build(String members, String failback, String resources) {
     return build(1, members, failback, resources);
   }
 
@@ -49,7 +49,7 @@ class ThreeNodesIT {
     return lab;
   }
 
-  static void awaitPreferredOwners(Lab lab) {
+  public static void awaitPreferredOwners(Lab lab) {
     awaitOwner(lab, "a", "alpha");
     awaitOwner(lab, "b", "beta");
     awaitOwner(lab, "c", "gamma");
@@ -67,7 +67,7 @@ class ThreeNodesIT {
         .toList();
   }
 
-  static void awaitOwner(Lab lab, String service, String host) {
+  public static void awaitOwner(Lab lab, String service, String host) {
     lab.await(
         service + " runs on " + host + " only", () -> owners(lab, service).equals(List.of(host)));
   }

@@ -9,9 +9,9 @@ import java.nio.file.Path;
  * Two hosts, alice and bob, that both run nginx regardless of which owns the virtual IP. They are
  * 198.51.100.5 and .6 on eth0, 192.0.2.5 and .6 on eth1.
  */
-final class WebPair implements AutoCloseable {
+public final class WebPair implements AutoCloseable {
   /** How the cluster's configuration files are created. */
-  enum Origin {
+  public enum Origin {
     BY_HAND,
     /** Made by {@code ha import} from the samples below test/config/keepalived. */
     IMPORTED
@@ -21,9 +21,9 @@ final class WebPair implements AutoCloseable {
   private static final String READABLE = "rw-r--r--";
   private static final String LOG = "\nlogfile /var/log/ha-log\n";
 
-  final Lab lab;
-  final LabHost alice;
-  final LabHost bob;
+  public final Lab lab;
+  public final LabHost alice;
+  public final LabHost bob;
 
   private WebPair(Lab lab) {
     this.lab = lab;
@@ -31,14 +31,14 @@ final class WebPair implements AutoCloseable {
     this.bob = lab.host("bob");
   }
 
-  static WebPair up() {
+  public static WebPair up() {
     LabCondition.need(Pair.JJ);
     LabCondition.need("nginx", "nginx");
     return build();
   }
 
   /** As {@link #up}, outside a test. */
-  static WebPair build() {
+  public static WebPair build() {
     WebPair pair = new WebPair(Lab.build(Pair.JJ, 2, "alice", "bob"));
     try {
       pair.lab.hosts().forEach(pair::serve);
@@ -50,7 +50,7 @@ final class WebPair implements AutoCloseable {
   }
 
   /** Starts the web server, as a boot does. */
-  void serve(LabHost host) {
+  public void serve(LabHost host) {
     WebServer.configure(
         host, "listen 80; location / { return 200 \"%s\\n\"; }".formatted(host.name()));
     WebServer.run(host);
@@ -60,7 +60,7 @@ final class WebPair implements AutoCloseable {
         () -> page(host.address()).equals(host.name()));
   }
 
-  void stopServing(LabHost host) {
+  public void stopServing(LabHost host) {
     WebServer.run(host, "-s", "stop");
   }
 
@@ -69,7 +69,7 @@ final class WebPair implements AutoCloseable {
     return lab.client().run("curl", "-s", "-m", "1", "http://" + address).line();
   }
 
-  void awaitPageOf(String address, LabHost host) {
+  public void awaitPageOf(String address, LabHost host) {
     lab.await(
         "the client finds %s at %s".formatted(host.name(), address),
         () -> page(address).equals(host.name()));
@@ -77,7 +77,7 @@ final class WebPair implements AutoCloseable {
 
   // --- heartbeat's files --------------------------------------------------------------------
 
-  void install(String haCf, String haresources) {
+  public void install(String haCf, String haresources) {
     for (LabHost host : lab.hosts()) {
       host.write("ha.d/ha.cf", READABLE, haCf + LOG);
       host.write("ha.d/haresources", READABLE, haresources);
@@ -91,7 +91,7 @@ final class WebPair implements AutoCloseable {
    *
    * @param was pairs of a text in the samples and its replacement for this lab
    */
-  void importFrom(String sample, String... was) {
+  public void importFrom(String sample, String... was) {
     for (LabHost host : lab.hosts()) {
       String text = sample(sample, host.name());
       for (int i = 0; i < was.length; i += 2) {
@@ -127,12 +127,12 @@ final class WebPair implements AutoCloseable {
   }
 
   /** Validates the files, which are identical on both hosts, and starts both daemons. */
-  void start() {
+  public void start() {
     bob.command("ha", "check").mustSucceed();
     lab.hosts().forEach(LabHost::startDaemon);
   }
 
-  boolean shows(LabHost host, String words) {
+  public boolean shows(LabHost host, String words) {
     return host.command("ha", "status", "--verbose").text().contains(words);
   }
 

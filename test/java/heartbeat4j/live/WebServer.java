@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** A real nginx on a host of the lab. */
-final class WebServer {
+public final class WebServer {
   private WebServer() {}
 
   /**
@@ -12,7 +12,7 @@ final class WebServer {
    *
    * @param server the directives of the only server block
    */
-  static void configure(LabHost host, String server) {
+  public static void configure(LabHost host, String server) {
     StringBuilder tempPaths = new StringBuilder();
     for (String kind : List.of("client_body", "proxy", "fastcgi", "uwsgi", "scgi")) {
       tempPaths.append("    %s_temp_path /run/nginx-%s;%n".formatted(kind, kind));
@@ -36,7 +36,7 @@ final class WebServer {
   }
 
   /** Starts nginx, or with arguments such as "-s stop" signals it. */
-  static void run(LabHost host, String... more) {
+  public static void run(LabHost host, String... more) {
     List<String> command =
         new ArrayList<>(List.of("nginx", "-c", "/etc/ha.d/nginx.conf", "-e", "/var/log/nginx.log"));
     command.addAll(List.of(more));

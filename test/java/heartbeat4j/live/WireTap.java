@@ -29,7 +29,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Captures and decodes the hosts' cluster packets on eth0, including those dropped later. */
-final class WireTap {
+public final class WireTap {
   private static final int FILE_HEADER = 24;
   private static final int RECORD_HEADER = 16;
   private static final int ETHERNET_HEADER = 14;
@@ -40,8 +40,9 @@ final class WireTap {
 
   /** A packet as it left its host. */
   @SuppressWarnings("ArrayRecordComponent") // compared by its content, where that matters
-  record Heard(double at, Message message, Optional<Compression> compression, byte[] packet) {
-    boolean isFrom(LabHost host) {
+  public record Heard(
+      double at, Message message, Optional<Compression> compression, byte[] packet) {
+    public boolean isFrom(LabHost host) {
       return message.header().source().text().equals(host.name());
     }
 
@@ -59,7 +60,7 @@ final class WireTap {
   }
 
   /** Starts the capture, which ends with the lab. */
-  static WireTap open(Lab lab) {
+  public static WireTap open(Lab lab) {
     WireTap tap = new WireTap(lab.directory().resolve("switch/log/tap.pcap"));
     lab.client()
         .runInBackground(
@@ -87,7 +88,7 @@ final class WireTap {
   }
 
   /** All packets captured so far, except fragmented ones. */
-  List<Heard> captured() {
+  public List<Heard> captured() {
     byte[] bytes = bytes();
     ByteBuffer records = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
     List<Heard> captured = new ArrayList<>();
@@ -144,7 +145,7 @@ final class WireTap {
   }
 
   /** Counts that host's retransmissions, and asserts that each is identical to the original. */
-  long countIdenticalRetransmissions(LabHost host) {
+  public long countIdenticalRetransmissions(LabHost host) {
     Map<Numbered, byte[]> first = new HashMap<>();
     long repeated = 0;
     for (Heard captured : captured()) {
@@ -162,7 +163,7 @@ final class WireTap {
   }
 
   /** The compression methods that the host has used. */
-  Set<Compression> compressions(LabHost host) {
+  public Set<Compression> compressions(LabHost host) {
     return captured().stream()
         .filter(captured -> captured.isFrom(host))
         .flatMap(captured -> captured.compression().stream())
@@ -170,21 +171,21 @@ final class WireTap {
   }
 
   /** The headers of the messages that the host has sent. */
-  Set<Header> headers(LabHost host) {
+  public Set<Header> headers(LabHost host) {
     return captured().stream()
         .filter(captured -> captured.isFrom(host))
         .map(captured -> captured.message().header())
         .collect(Collectors.toSet());
   }
 
-  long count(LabHost host, Class<? extends Body> type) {
+  public long count(LabHost host, Class<? extends Body> type) {
     return captured().stream()
         .filter(captured -> captured.isFrom(host) && type.isInstance(captured.message().body()))
         .count();
   }
 
   /** The most messages of that host that the other had not acknowledged at any time. */
-  long longestUnacknowledged(LabHost host, LabHost other) {
+  public long longestUnacknowledged(LabHost host, LabHost other) {
     long sent = 0;
     long acknowledged = 0;
     long longest = 0;
@@ -201,7 +202,7 @@ final class WireTap {
   }
 
   /** The number of heartbeats that the host has sent since its last message of that type. */
-  long beatsSinceLast(LabHost host, Class<? extends Body> type) {
+  public long beatsSinceLast(LabHost host, Class<? extends Body> type) {
     long beats = 0;
     for (Heard captured : captured()) {
       if (captured.isFrom(host)) {
@@ -216,7 +217,7 @@ final class WireTap {
   }
 
   /** Seconds from the last packet of one host to the other's report that it was fenced. */
-  double fromLastBeatToFenceReport(LabHost silent, LabHost survivor) {
+  public double fromLastBeatToFenceReport(LabHost silent, LabHost survivor) {
     double lastBeat = 0;
     for (Heard captured : captured()) {
       if (captured.isFrom(silent)) {

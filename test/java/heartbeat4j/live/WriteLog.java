@@ -10,7 +10,7 @@ import java.util.Optional;
  * Checks the records that test/lab/Writer appends to the shared file. It uses only their order in
  * the file: no clock, no daemon log, and no knowledge of the cluster's rules.
  */
-final class WriteLog {
+public final class WriteLog {
   /** One activation of the resource on one host. */
   private record Session(String host, String id) {}
 
@@ -57,7 +57,7 @@ final class WriteLog {
     violations.add("record %d \"%s\" %s".formatted(records, line, problem));
   }
 
-  List<String> violations() {
+  public List<String> violations() {
     return List.copyOf(violations);
   }
 
@@ -66,11 +66,11 @@ final class WriteLog {
     return writer;
   }
 
-  int handovers() {
+  public int handovers() {
     return handovers;
   }
 
-  long records() {
+  public long records() {
     return records;
   }
 }
