@@ -65,7 +65,7 @@ command -v nft >/dev/null || die "no nft: apt-get install nftables"
 bash "$hosts" check_shortages && bash "$hosts" check_shared_disk || exit 1
 mkdir -p "$results"
 {
-    run_java heartbeat4j.live.BlackBoxBench "$results" "$faults" "$seed" "${setups[@]}"
+    run_java heartbeat4j.live.bench.BlackBoxBench "$results" "$faults" "$seed" "${setups[@]}"
     status=$?
     echo "$SECONDS s, $(nproc) CPUs, kernel $(uname -r), load $(cut -d' ' -f1-3 /proc/loadavg)"
     exit $status

@@ -15,4 +15,4 @@ set -- "${1:-10}" "${2:-10}" "${3:-8}"
 command -v keepalived >/dev/null || die "no keepalived: apt-get install keepalived"
 mkdir -p "$results"
 ensure_aot_caches || exit
-run_java heartbeat4j.live.CalmBench "$@" | tee "$results/calm.txt"
+run_java heartbeat4j.live.bench.CalmBench "$@" | tee "$results/calm.txt"

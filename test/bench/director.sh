@@ -34,5 +34,5 @@ fi
     [ "$*" = scale ] || haproxy -v | sed -n '1s/ - .*//p'
     [ -e /proc/net/ip_vs ] || echo "this kernel has no IPVS: keepalived does not run"
     echo
-    run_java heartbeat4j.live.DirectorBench "$@"
+    run_java heartbeat4j.live.bench.DirectorBench "$@"
 } | tee "$results/director.txt"

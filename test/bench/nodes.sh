@@ -14,4 +14,4 @@ set -- "${1:-16}" "${2:-250}" "${3:-4}"
 [ "$(id -u)" = 0 ] || die "run it as root: hosts are made of network namespaces"
 mkdir -p "$results"
 ensure_aot_caches || exit
-run_java heartbeat4j.live.NodesBench "$@" | tee "$results/nodes.txt"
+run_java heartbeat4j.live.bench.NodesBench "$@" | tee "$results/nodes.txt"

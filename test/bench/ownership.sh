@@ -33,5 +33,5 @@ command -v nft >/dev/null || die "no nft: apt-get install nftables"
 rm -f "$results/ownership.timelines"
 {
     programs
-    run_java heartbeat4j.live.OwnershipBench "$results/ownership.timelines" "$@"
+    run_java heartbeat4j.live.bench.OwnershipBench "$results/ownership.timelines" "$@"
 } | tee "$results/ownership.txt"

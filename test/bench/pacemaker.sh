@@ -46,5 +46,5 @@ losetup --find >/dev/null || die "no free loop device for the shared disk"
     machine | head -n 1
     printf 'heartbeat4j %s, %s, Corosync %s\n\n' "$("$home/bin/heartbeat" -V)" \
         "$(pacemakerd --version | head -n 1)" "$(corosync -v | sed -n "1s/.*'\(.*\)'.*/\1/p")"
-    run_java heartbeat4j.live.PacemakerBench "$rounds"
+    run_java heartbeat4j.live.bench.PacemakerBench "$rounds"
 } | tee "$results/pacemaker.txt"

@@ -15,4 +15,4 @@ rounds=${1:-10}
 check_machine
 command -v keepalived >/dev/null || die "no keepalived: apt-get install keepalived"
 command -v nginx >/dev/null || die "no nginx: apt-get install nginx"
-run_java heartbeat4j.live.ServiceBench "$rounds" | tee "$results/service.txt"
+run_java heartbeat4j.live.bench.ServiceBench "$rounds" | tee "$results/service.txt"

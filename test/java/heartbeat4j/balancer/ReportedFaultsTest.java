@@ -46,7 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
  *       checked once per address, or a manual weight is overwritten: {@link
  *       ServerHealthTrackerTest}.
  *   <li>Removing a server from the file drops its requests or connections: {@code
- *       heartbeat4j.live.DirectorIT}.
+ *       heartbeat4j.live.balancer.DirectorIT}.
  *   <li>The timeout does not cover the whole check, TLS hangs or requires a matching name, or IPv6
  *       breaks IPv4: tested below and in {@code ProbeRunnerTest}.
  *   <li>A missing route does not count as a failure: here, every exception fails the check.
@@ -67,7 +67,8 @@ import org.junit.jupiter.api.io.TempDir;
  *       WeightOverridesTest}.
  *   <li>Flushing connections blocks changes: it runs on its own thread.
  *   <li>The fallback command does not run at shutdown: {@link ServiceCommandsTest}.
- *   <li>Connections are reset when the director fails over: {@code heartbeat4j.live.DirectorIT}.
+ *   <li>Connections are reset when the director fails over: {@code
+ *       heartbeat4j.live.balancer.DirectorIT}.
  * </ol>
  */
 @Tag("slow")

@@ -10,7 +10,7 @@ import heartbeat4j.daemon.config.HostName;
 import heartbeat4j.daemon.control.ControlAnswer;
 import heartbeat4j.daemon.control.ControlRequest;
 import heartbeat4j.daemon.control.RuntimePaths;
-import heartbeat4j.live.Await;
+import heartbeat4j.live.lab.Await;
 import heartbeat4j.tools.common.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -10,7 +10,7 @@ import static heartbeat4j.vm.VmLab.peerOf;
 import static heartbeat4j.vm.VmLab.run;
 import static heartbeat4j.vm.VmLab.succeeds;
 
-import heartbeat4j.live.ManualPage;
+import heartbeat4j.live.lab.ManualPage;
 import java.io.IOException;
 import java.nio.file.Path;
 

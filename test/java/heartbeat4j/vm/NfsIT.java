@@ -13,7 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.live.ManualPage;
+import heartbeat4j.live.lab.ManualPage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -6,7 +6,7 @@ import static heartbeat4j.vm.VmLab.copyToBoth;
 import static heartbeat4j.vm.VmLab.onBoth;
 import static heartbeat4j.vm.VmLab.succeeds;
 
-import heartbeat4j.live.Shell;
+import heartbeat4j.live.lab.Shell;
 import java.nio.file.Path;
 
 /** A pair without resources, with timings that tolerate emulation, and the client dave. */

@@ -1,6 +1,6 @@
 package heartbeat4j.vm;
 
-import heartbeat4j.live.Shell;
+import heartbeat4j.live.lab.Shell;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,10 +1,10 @@
 package heartbeat4j.vm;
 
 import heartbeat4j.Parallel;
-import heartbeat4j.live.Await;
-import heartbeat4j.live.ManualPage;
-import heartbeat4j.live.ManualPage.Step;
-import heartbeat4j.live.Shell;
+import heartbeat4j.live.lab.Await;
+import heartbeat4j.live.lab.ManualPage;
+import heartbeat4j.live.lab.ManualPage.Step;
+import heartbeat4j.live.lab.Shell;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

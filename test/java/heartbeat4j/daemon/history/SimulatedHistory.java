@@ -1,6 +1,6 @@
 package heartbeat4j.daemon.history;
 
-import heartbeat4j.live.Await;
+import heartbeat4j.live.lab.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

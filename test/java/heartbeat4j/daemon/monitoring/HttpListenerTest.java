@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.linux.threads.ThreadShortage;
-import heartbeat4j.live.Await;
+import heartbeat4j.live.lab.Await;
 import heartbeat4j.protocol.model.Moment;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

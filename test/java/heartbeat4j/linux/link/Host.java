@@ -3,7 +3,7 @@ package heartbeat4j.linux.link;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.fail;
 
-import heartbeat4j.live.Await;
+import heartbeat4j.live.lab.Await;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

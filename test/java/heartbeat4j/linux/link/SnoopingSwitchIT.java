@@ -2,7 +2,7 @@ package heartbeat4j.linux.link;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import heartbeat4j.live.Await;
+import heartbeat4j.live.lab.Await;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;

@@ -13,7 +13,7 @@ import heartbeat4j.daemon.history.HistoryCollector;
 import heartbeat4j.daemon.history.HistoryReport;
 import heartbeat4j.daemon.history.SimulatedHistory;
 import heartbeat4j.daemon.history.StepRecorder;
-import heartbeat4j.live.ManualPage;
+import heartbeat4j.live.lab.ManualPage;
 import heartbeat4j.protocol.assessment.StatusDocuments;
 import heartbeat4j.protocol.model.CheckName;
 import heartbeat4j.protocol.model.policy.Failback;

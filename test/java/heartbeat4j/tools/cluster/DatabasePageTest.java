@@ -7,7 +7,7 @@ import heartbeat4j.config.TestConfig;
 import heartbeat4j.config.model.Configuration;
 import heartbeat4j.config.model.Guarantee;
 import heartbeat4j.config.model.HostFacts;
-import heartbeat4j.live.ManualPage;
+import heartbeat4j.live.lab.ManualPage;
 import heartbeat4j.tools.agent.NodeFile;
 import heartbeat4j.tools.agent.NodeNetwork;
 import java.io.IOException;

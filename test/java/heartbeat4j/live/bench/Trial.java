@@ -1,0 +1,113 @@
+package heartbeat4j.live.bench;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * One measurement of the {@link SpeedBench}.
+ *
+ * @param what the event to measure
+ * @param beat the interval between heartbeats or advertisements; zero for the default timing
+ * @param addresses the number of virtual IPs, each of which can move independently
+ * @param idled the daemons have done nothing for {@link #IDLE_TIME} before the first round
+ */
+record Trial(Course what, Duration beat, int addresses, boolean idled) {
+  static final Duration IDLE_TIME = Duration.ofMinutes(10);
+
+  /** keepalived's backup takes over after this many intervals without an advertisement. */
+  private static final double SILENT_BEATS = 3.6;
+
+  /** Heartbeat 3 does not come up with a shorter interval. */
+  private static final Duration HEARTBEATS_MIN = Duration.ofMillis(100);
+
+  private static final int PER_NETWORK = 100;
+
+  /** The event whose outage is measured. */
+  enum Course {
+    POWER_CUT("power cut of the owner"),
+    /** The tutorial's timing, links and witness against keepalived's defaults. */
+    USUAL_POWER_CUT("power cut of the owner with each program's usual setup"),
+    SWITCH("planned switch"),
+    CABLE("service cable of the owner pulled"),
+    COLD_START("both hosts start");
+
+    private final String text;
+
+    Course(String text) {
+      this.text = text;
+    }
+  }
+
+  static Trial of(Course what, long beatMillis, int addresses) {
+    return new Trial(what, Duration.ofMillis(beatMillis), addresses, /* idled= */ false);
+  }
+
+  Trial afterIdling() {
+    return new Trial(what, beat, addresses, /* idled= */ true);
+  }
+
+  /** The products that support this interval; Heartbeat 3 is measured only in a young pair. */
+  Set<Product> products() {
+    return !idled
+            && what != Course.USUAL_POWER_CUT
+            && (beat.isZero() || beat.compareTo(HEARTBEATS_MIN) >= 0)
+        ? Set.of(Product.values())
+        : Set.of(Product.HEARTBEAT4J, Product.KEEPALIVED);
+  }
+
+  Product.Settings settings() {
+    if (what == Course.USUAL_POWER_CUT) {
+      return new Product.Settings(tutorialTiming(), "", virtualIps(), /* witness= */ true);
+    }
+    long death = deadtimeMillis();
+    String heartbeat =
+        beat.isZero()
+            ? ""
+            : "keepalive %dms\ndeadtime %dms\nwarntime %dms\ninitdead 10"
+                .formatted(beat.toMillis(), death, death);
+    String keepalived =
+        beat.isZero() ? "" : "version 3\n    advert_int %s".formatted(beat.toMillis() / 1000.0);
+    return new Product.Settings(heartbeat, keepalived, virtualIps());
+  }
+
+  private static String tutorialTiming() {
+    try {
+      return Files.readAllLines(Path.of("src/site/markdown/tutorial.md")).stream()
+          .filter(it -> it.matches("(keepalive|deadtime|initdead) \\w+"))
+          .collect(Collectors.joining("\n"));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  List<String> virtualIps() {
+    // The hosts' own addresses end with 5 and 6, the switch's with 254.
+    return IntStream.range(0, addresses).mapToObj(i -> "198.51.100." + (PER_NETWORK + i)).toList();
+  }
+
+  /** The failure detection time, which is the same for all three products. */
+  private long deadtimeMillis() {
+    return Math.round(SILENT_BEATS * beat.toMillis());
+  }
+
+  @Override
+  public String toString() {
+    if (what == Course.USUAL_POWER_CUT) {
+      return what.text;
+    }
+    String times =
+        beat.isZero()
+            ? "no word about time in the files"
+            : "a beat each %d ms, death after %d ms".formatted(beat.toMillis(), deadtimeMillis());
+    String count = addresses == 1 ? "1 address" : addresses + " addresses, the last one";
+    String age = idled ? "; after %d idle minutes".formatted(IDLE_TIME.toMinutes()) : "";
+    return "%s; %s; %s%s".formatted(what.text, count, times, age);
+  }
+}

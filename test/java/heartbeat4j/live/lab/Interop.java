@@ -1,0 +1,177 @@
+package heartbeat4j.live.lab;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * The interoperability table: a line for each {@link AcceptanceRow}, a column for each {@link
+ * Pair}. A live test fills a cell when it has verified the row. InteropIT runs last, writes the
+ * table, and fails if a cell is empty.
+ */
+public final class Interop {
+  static final Path FILE = Path.of("target/interop.txt");
+
+  /** Carries the cells from the smoke tests to the remaining tests, which run in another JVM. */
+  private static final Path CELLS = Path.of("target/interop-cells.txt");
+
+  private static final Interop OF_THIS_RUN =
+      restore(Boolean.getBoolean("interop.resume") ? readCells() : "");
+
+  /** The remarks by row and pair; several tests may contribute to one cell. */
+  private final Map<Integer, Map<Pair, List<String>>> cells = new TreeMap<>();
+
+  /**
+   * Fills a cell, after the test has verified its row.
+   *
+   * @param remark "ok", "ok 2.9 s", "ok, better: what J does better" or "n/a: reason"
+   */
+  public static synchronized void record(int row, Pair pair, String remark) {
+    OF_THIS_RUN.fill(row, pair, remark);
+    writeFile(CELLS, OF_THIS_RUN.save());
+  }
+
+  /** Writes and prints the table; returns the empty cells, such as "row 8 CJ". */
+  public static List<String> write() {
+    OF_THIS_RUN.fillMixed();
+    String text = OF_THIS_RUN.text();
+    System.out.println("Heartbeat 3.0.6 (C) and heartbeat4j (J), primary first:\n" + text);
+    writeFile(FILE, text);
+    return OF_THIS_RUN.emptyCells();
+  }
+
+  private static String readCells() {
+    try {
+      return Files.exists(CELLS) ? Files.readString(CELLS) : "";
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static void writeFile(Path file, String text) {
+    try {
+      Files.createDirectories(file.getParent());
+      Files.writeString(file, text);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Reads the text of {@link #save}. */
+  static Interop restore(String saved) {
+    Interop table = new Interop();
+    for (String line : saved.lines().toList()) {
+      String[] fields = line.split(" ", 3);
+      table.fill(Integer.parseInt(fields[0]), Pair.valueOf(fields[1]), fields[2]);
+    }
+    return table;
+  }
+
+  /** Returns a line with the row, the pair and the text of each remark. */
+  synchronized String save() {
+    StringBuilder saved = new StringBuilder();
+    for (int row : cells.keySet()) {
+      for (Pair pair : Pair.values()) {
+        for (String remark : remarks(row, pair)) {
+          saved.append("%d %s %s\n".formatted(row, pair, remark));
+        }
+      }
+    }
+    return saved.toString();
+  }
+
+  synchronized void fill(int row, Pair pair, String remark) {
+    if (row < 1 || row > AcceptanceRow.ALL.size()) {
+      throw new IllegalArgumentException("there is no acceptance row " + row);
+    }
+    if (!remark.matches("ok( \\d.*)?|(ok, better|n/a): .+")) {
+      throw new IllegalArgumentException("not a remark for the table: " + remark);
+    }
+    List<String> remarks =
+        cells
+            .computeIfAbsent(row, _ -> new TreeMap<>())
+            .computeIfAbsent(pair, _ -> new ArrayList<>());
+    if (!remarks.contains(remark)) {
+      remarks.add(remark);
+    }
+  }
+
+  /**
+   * Fills the summary row: a mixed pair passes if the first twenty rows, whose tests also check C's
+   * log, are filled.
+   */
+  synchronized void fillMixed() {
+    int last = AcceptanceRow.ALL.size();
+    for (Pair pair : Pair.values()) {
+      if (!pair.isMixed()) {
+        fill(last, pair, "n/a: both run the same program");
+      } else if (IntStream.rangeClosed(1, 20).noneMatch(r -> remarks(r, pair).isEmpty())) {
+        fill(last, pair, "ok");
+      }
+    }
+  }
+
+  synchronized List<String> emptyCells() {
+    List<String> empty = new ArrayList<>();
+    for (int row = 1; row <= AcceptanceRow.ALL.size(); row++) {
+      for (Pair pair : Pair.values()) {
+        if (remarks(row, pair).isEmpty()) {
+          empty.add("row " + row + " " + pair);
+        }
+      }
+    }
+    return empty;
+  }
+
+  /** A line for each row, and below it the remarks that do not fit into a cell. */
+  synchronized String text() {
+    StringBuilder text = new StringBuilder(line("", List.of("CC", "CJ", "JC", "JJ"), ""));
+    for (int row = 1; row <= AcceptanceRow.ALL.size(); row++) {
+      List<String> verdicts = new ArrayList<>();
+      Map<String, List<Pair>> reasons = new LinkedHashMap<>();
+      for (Pair pair : Pair.values()) {
+        List<String> remarks = remarks(row, pair);
+        verdicts.add(verdict(remarks));
+        remarks.stream()
+            .filter(r -> r.contains(": "))
+            .map(r -> r.substring(r.indexOf(": ") + 2))
+            .forEach(r -> reasons.computeIfAbsent(r, _ -> new ArrayList<>()).add(pair));
+      }
+      text.append(line(Integer.toString(row), verdicts, AcceptanceRow.ALL.get(row - 1)));
+      reasons.forEach((reason, pairs) -> text.append(footnote(pairs, reason)));
+    }
+    return text.toString();
+  }
+
+  private List<String> remarks(int row, Pair pair) {
+    return cells.getOrDefault(row, Map.of()).getOrDefault(pair, List.of());
+  }
+
+  private static String verdict(List<String> remarks) {
+    return remarks.isEmpty()
+        ? "-"
+        : remarks.stream()
+            .map(r -> r.replaceFirst(": .*", ""))
+            .distinct()
+            .collect(Collectors.joining("; "));
+  }
+
+  private static String line(String row, List<String> cells, String what) {
+    String columns = cells.stream().map("%-12s"::formatted).collect(Collectors.joining(" | "));
+    return "%2s | %s | %s\n".formatted(row, columns, what);
+  }
+
+  private static String footnote(Collection<Pair> pairs, String reason) {
+    String names = pairs.stream().map(Pair::name).collect(Collectors.joining(", "));
+    return "   |     %s: %s\n".formatted(names, reason);
+  }
+}

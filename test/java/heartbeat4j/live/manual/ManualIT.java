@@ -1,0 +1,120 @@
+package heartbeat4j.live.manual;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import heartbeat4j.live.lab.Lab;
+import heartbeat4j.live.lab.LabCondition;
+import heartbeat4j.live.lab.LabHost;
+import heartbeat4j.live.lab.LabSsh;
+import heartbeat4j.live.lab.LabTest;
+import heartbeat4j.live.lab.Pair;
+import heartbeat4j.live.packaging.PackageIT;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
+
+/**
+ * Follows the tutorial, and then the manual's procedures, on three hosts that are new to heartbeat.
+ */
+@LabTest
+@Tag("smoke")
+@Isolated("a daemon without an AOT cache must restart within the 17 s that the example allows")
+public class ManualIT {
+  private static final Path PAGES = Path.of("src/site/markdown");
+  private static final String UNITS = "/usr/lib/systemd/system/";
+  private static final String WITNESS = "carol";
+  private static final String POWER_CUT = "7. Cut the power";
+
+  /** As on a host that never had the package heartbeat, and with a mail program that only notes. */
+  private static final String NEW_HOST =
+      """
+            dpkg --purge heartbeat
+            rm -rf /var/lib/systemd/deb-systemd-helper-enabled
+            # Start-up archives take half a minute each time.
+            printf '#!/bin/sh\\n' >/usr/bin/nice
+            printf '#!/bin/sh\\ncat >>/var/log/mails\\n' >/usr/sbin/sendmail
+            chmod +x /usr/bin/nice /usr/sbin/sendmail
+            printf 'APT::Get::Assume-Yes 1;\\nAPT::Install-Recommends 0;\\n' >/etc/apt/apt.conf.d/99
+            mv /var/log/heartbeat4j_test.deb /root
+            """;
+
+  private static final String WITH_NGINX =
+      """
+            mv /var/log/nginx.service %s
+            mkdir -p /var/log/nginx
+            # The page of another web server on this machine would hide that of nginx.
+            rm -f /var/www/html/index.html /var/www/html/index.htm
+            systemctl daemon-reload
+            systemctl enable --now nginx
+            """
+          .formatted(UNITS);
+
+  private static final String WITHOUT_NGINX = "rm /etc/init.d/nginx; systemctl daemon-reload";
+
+  @Test
+  void everyCommandAndFileOfTheFirstPagesWorks() throws IOException {
+    Path built = PackageIT.builtPackage();
+    LabCondition.need("nginx", "nginx");
+    LabSsh.need();
+    try (Lab lab = Lab.withProductionJvm(Pair.CC, "alice", "bob", WITNESS)) {
+      for (LabHost host : lab.hosts()) {
+        prepare(lab, host, built);
+      }
+
+      LabSsh.installForPackage(lab);
+      followTutorial(lab);
+      // The last one removes the package from alice.
+      for (String page :
+          List.of(
+              "configuration-management",
+              "commands",
+              "compatibility-with-heartbeat-3",
+              "write-a-resource-script",
+              "operations-and-maintenance",
+              "back-up-and-undo",
+              "stop-and-start-the-cluster",
+              "troubleshooting",
+              "install")) {
+        Guide.of(PAGES.resolve(page + ".md"), lab).follow();
+      }
+
+      lab.await(
+          "alice has left",
+          () -> lab.host("bob").run("cl_status", "nodestatus", "alice").line().equals("dead"));
+
+      for (String name : List.of("alice", "bob")) {
+        assertTrue(lab.host(name).log("mails").contains("Subject: "), "mail from " + name);
+      }
+    }
+  }
+
+  /**
+   * A lab host loses its installed packages with its power. For the power cut, bob therefore falls
+   * silent at once, and its daemon stops where no other host can notice that.
+   */
+  private static void followTutorial(Lab lab) throws IOException {
+    ManualPage tutorial = ManualPage.read(PAGES.resolve("tutorial.md"));
+    LabHost bob = lab.host("bob");
+    Guide.of(tutorial.before(POWER_CUT), lab).follow();
+
+    bob.silence("eth0");
+    bob.run("systemctl", "stop", "heartbeat").mustSucceed();
+    Guide.of(tutorial.section(POWER_CUT), lab).follow();
+
+    bob.heal("eth0");
+    bob.run("systemctl", "start", "heartbeat").mustSucceed();
+    Guide.of(tutorial.after(POWER_CUT), lab).follow();
+  }
+
+  private static void prepare(Lab lab, LabHost host, Path built) throws IOException {
+    Path logs = Files.createDirectories(lab.directory().resolve(host.name()).resolve("log"));
+    Files.copy(built, logs.resolve("heartbeat4j_test.deb"));
+    Files.copy(Path.of(UNITS, "nginx.service"), logs.resolve("nginx.service"));
+    String nginx = host.name().equals(WITNESS) ? WITHOUT_NGINX : WITH_NGINX;
+    host.run("sh", "-c", NEW_HOST + nginx).mustSucceed();
+  }
+}
