@@ -23,6 +23,7 @@ import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.policy.Failback;
 import heartbeat4j.protocol.model.policy.GroupMoves;
 import heartbeat4j.protocol.model.policy.PingNodes;
+import heartbeat4j.protocol.model.policy.Policy;
 import heartbeat4j.protocol.model.policy.Quorum;
 import heartbeat4j.protocol.model.policy.ResourceTimeout;
 import heartbeat4j.protocol.model.policy.ScriptLimits;
@@ -80,14 +81,9 @@ final class ConfigurationFactory {
       HealthConfig health,
       List<ResourceTimeout> timeouts) {
     return new Configuration(
-        draft.self,
-        List.copyOf(draft.nodes),
+        buildPolicy(groups, health, timeouts),
         draft.media,
-        buildTiming(),
-        buildPingNodes(),
-        draft.failback,
         scalars.number(Directive.UDPPORT).orElseThrow(),
-        scalars.number(Directive.HOPFUDGE).orElseThrow(),
         buildLogSettings(),
         buildWireSettings(),
         buildDaemonSettings(),
@@ -96,22 +92,39 @@ final class ConfigurationFactory {
         buildFenceConfig(),
         draft.env,
         keys,
-        groups,
         labels,
-        groupMovePolicy(groups),
         draft.exclusionGuarantee(),
-        buildScriptLimits(timeouts),
         buildAddressRules(),
-        new Quorum(
-            !scalars.isSetTo(Directive.QUORUM, "off"),
-            List.copyOf(draft.witnesses),
-            scalars.isSetTo(Directive.SELF_FENCE, "watchdog")),
-        draft.lease,
-        draft.flaps,
-        new Tiebreaker(List.copyOf(draft.tiebreakers)),
         health,
         scalars.textsByKeyword(),
         draft.explicitDirectives());
+  }
+
+  private Policy buildPolicy(
+      List<Group> groups, HealthConfig health, List<ResourceTimeout> timeouts) {
+    return Policy.builder(draft.self, List.copyOf(draft.nodes), buildTiming())
+        .links(draft.media.stream().flatMap(it -> it.link().stream()).distinct().toList())
+        .groups(groups)
+        .failback(draft.failback)
+        .limits(buildScriptLimits(timeouts))
+        .hopfudge(scalars.number(Directive.HOPFUDGE).orElseThrow())
+        .pings(buildPingNodes())
+        .quorum(buildQuorum())
+        .fencing(buildFenceConfig().rules())
+        .lease(draft.lease)
+        .flaps(draft.flaps)
+        .tiebreaker(new Tiebreaker(List.copyOf(draft.tiebreakers)))
+        .health(health.rules())
+        .probesAddresses(buildAddressRules().probe().isPresent())
+        .moves(groupMovePolicy(groups))
+        .build();
+  }
+
+  private Quorum buildQuorum() {
+    return new Quorum(
+        !scalars.isSetTo(Directive.QUORUM, "off"),
+        List.copyOf(draft.witnesses),
+        scalars.isSetTo(Directive.SELF_FENCE, "watchdog"));
   }
 
   private GroupMoves groupMovePolicy(List<Group> groups) {

@@ -13,17 +13,8 @@ import heartbeat4j.protocol.model.NodeUuid;
 import heartbeat4j.protocol.model.Notice;
 import heartbeat4j.protocol.model.message.Body;
 import heartbeat4j.protocol.model.message.Message;
-import heartbeat4j.protocol.model.policy.AddressLease;
-import heartbeat4j.protocol.model.policy.Failback;
-import heartbeat4j.protocol.model.policy.FenceRules;
-import heartbeat4j.protocol.model.policy.FlapLimit;
-import heartbeat4j.protocol.model.policy.GroupMoves;
-import heartbeat4j.protocol.model.policy.HealthRules;
-import heartbeat4j.protocol.model.policy.PingNodes;
 import heartbeat4j.protocol.model.policy.Policy;
-import heartbeat4j.protocol.model.policy.Quorum;
 import heartbeat4j.protocol.model.policy.ScriptLimits;
-import heartbeat4j.protocol.model.policy.Tiebreaker;
 import heartbeat4j.protocol.model.policy.Timing;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.step.Action;
@@ -76,24 +67,10 @@ class EngineTest {
             second.multipliedBy(20),
             Duration.ofMillis(250));
     Policy policy =
-        new Policy(
-            self,
-            Stream.concat(Stream.of(self), Stream.of(peers)).toList(),
-            List.of(LINK),
-            List.of(),
-            timing,
-            Failback.OFF,
-            new ScriptLimits(second, second, second, 1, second),
-            1,
-            PingNodes.NONE,
-            Quorum.OF_ALL,
-            FenceRules.NONE,
-            new AddressLease.Off(),
-            FlapLimit.OFF,
-            Tiebreaker.NONE,
-            HealthRules.NONE,
-            false,
-            GroupMoves.TOGETHER);
+        Policy.builder(self, Stream.concat(Stream.of(self), Stream.of(peers)).toList(), timing)
+            .links(List.of(LINK))
+            .limits(new ScriptLimits(second, second, second, 1, second))
+            .build();
     return new EngineConfig(
         policy,
         new AddressPolicy(Optional.empty(), false, false),

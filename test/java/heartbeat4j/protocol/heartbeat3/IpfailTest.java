@@ -19,8 +19,6 @@ import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.message.Body;
 import heartbeat4j.protocol.model.message.Message;
 import heartbeat4j.protocol.model.policy.Failback;
-import heartbeat4j.protocol.model.policy.GroupMoves;
-import heartbeat4j.protocol.model.policy.HealthRules;
 import heartbeat4j.protocol.model.policy.PingNodes;
 import heartbeat4j.protocol.model.policy.Policy;
 import heartbeat4j.protocol.model.step.Action;
@@ -49,25 +47,7 @@ class IpfailTest {
   private Duration sinceBeat = Duration.ZERO;
 
   private static Policy policy() {
-    Policy defaults = Fixture.policy(Failback.OFF);
-    return new Policy(
-        defaults.self(),
-        defaults.nodes(),
-        defaults.links(),
-        defaults.groups(),
-        defaults.timing(),
-        defaults.failback(),
-        defaults.limits(),
-        defaults.hopfudge(),
-        PINGS,
-        defaults.quorum(),
-        defaults.fencing(),
-        defaults.lease(),
-        defaults.flaps(),
-        defaults.tiebreaker(),
-        HealthRules.NONE,
-        false,
-        GroupMoves.TOGETHER);
+    return Fixture.policy(Failback.OFF).toBuilder().pings(PINGS).build();
   }
 
   private void step(Event event) {

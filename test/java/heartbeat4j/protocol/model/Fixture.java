@@ -5,14 +5,8 @@ import heartbeat4j.protocol.model.message.Message;
 import heartbeat4j.protocol.model.policy.AddressLease;
 import heartbeat4j.protocol.model.policy.Failback;
 import heartbeat4j.protocol.model.policy.FenceRules;
-import heartbeat4j.protocol.model.policy.FlapLimit;
-import heartbeat4j.protocol.model.policy.GroupMoves;
-import heartbeat4j.protocol.model.policy.HealthRules;
-import heartbeat4j.protocol.model.policy.PingNodes;
 import heartbeat4j.protocol.model.policy.Policy;
-import heartbeat4j.protocol.model.policy.Quorum;
 import heartbeat4j.protocol.model.policy.ScriptLimits;
-import heartbeat4j.protocol.model.policy.Tiebreaker;
 import heartbeat4j.protocol.model.policy.Timing;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupName;
@@ -89,24 +83,14 @@ public final class Fixture {
       Failback failback,
       AddressLease lease,
       FenceRules fencing) {
-    return new Policy(
-        ALICE,
-        nodes,
-        List.of(ETH0, ETH1),
-        groups,
-        TIMING,
-        failback,
-        LIMITS,
-        1,
-        PingNodes.NONE,
-        Quorum.OF_ALL,
-        fencing,
-        lease,
-        FlapLimit.OFF,
-        Tiebreaker.NONE,
-        HealthRules.NONE,
-        false,
-        GroupMoves.TOGETHER);
+    return Policy.builder(ALICE, nodes, TIMING)
+        .links(List.of(ETH0, ETH1))
+        .groups(groups)
+        .failback(failback)
+        .limits(LIMITS)
+        .fencing(fencing)
+        .lease(lease)
+        .build();
   }
 
   public static Message fromBob(Generation generation, long sequence, Body body) {

@@ -11,18 +11,12 @@ import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.NodeUuid;
 import heartbeat4j.protocol.model.message.Message;
-import heartbeat4j.protocol.model.policy.AddressLease;
 import heartbeat4j.protocol.model.policy.Check;
 import heartbeat4j.protocol.model.policy.Failback;
-import heartbeat4j.protocol.model.policy.FenceRules;
-import heartbeat4j.protocol.model.policy.FlapLimit;
 import heartbeat4j.protocol.model.policy.GroupMoves;
 import heartbeat4j.protocol.model.policy.HealthRules;
 import heartbeat4j.protocol.model.policy.Monitor;
-import heartbeat4j.protocol.model.policy.PingNodes;
 import heartbeat4j.protocol.model.policy.Policy;
-import heartbeat4j.protocol.model.policy.Quorum;
-import heartbeat4j.protocol.model.policy.Tiebreaker;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.ScriptResult;
 import heartbeat4j.protocol.model.step.Action;
@@ -128,24 +122,14 @@ final class InMemoryCluster {
               1));
     }
     Check disk = new Check(DISK, 1, 1, OptionalInt.empty(), List.of());
-    return new Policy(
-        self,
-        nodes,
-        List.of(ETH0),
-        lines,
-        Fixture.TIMING,
-        Failback.ON,
-        Fixture.LIMITS,
-        1,
-        PingNodes.NONE,
-        Quorum.OF_ALL,
-        FenceRules.NONE,
-        new AddressLease.Off(),
-        FlapLimit.OFF,
-        Tiebreaker.NONE,
-        new HealthRules(List.of(disk), monitors, Duration.ZERO, Optional.empty()),
-        false,
-        GroupMoves.ALONE);
+    return Policy.builder(self, nodes, Fixture.TIMING)
+        .links(List.of(ETH0))
+        .groups(lines)
+        .failback(Failback.ON)
+        .limits(Fixture.LIMITS)
+        .health(new HealthRules(List.of(disk), monitors, Duration.ZERO, Optional.empty()))
+        .moves(GroupMoves.ALONE)
+        .build();
   }
 
   private String[] resourceNames(int group) {

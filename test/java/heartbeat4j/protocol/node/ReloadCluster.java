@@ -13,16 +13,9 @@ import heartbeat4j.protocol.model.Notice;
 import heartbeat4j.protocol.model.message.Body;
 import heartbeat4j.protocol.model.message.ConfigDigest;
 import heartbeat4j.protocol.model.message.Message;
-import heartbeat4j.protocol.model.policy.AddressLease;
 import heartbeat4j.protocol.model.policy.Failback;
-import heartbeat4j.protocol.model.policy.FenceRules;
-import heartbeat4j.protocol.model.policy.FlapLimit;
 import heartbeat4j.protocol.model.policy.GroupMoves;
-import heartbeat4j.protocol.model.policy.HealthRules;
-import heartbeat4j.protocol.model.policy.PingNodes;
 import heartbeat4j.protocol.model.policy.Policy;
-import heartbeat4j.protocol.model.policy.Quorum;
-import heartbeat4j.protocol.model.policy.Tiebreaker;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.resource.ResourceKey;
@@ -193,24 +186,13 @@ final class ReloadCluster {
     }
 
     private Policy policy() {
-      return new Policy(
-          name,
-          List.copyOf(hosts.keySet()),
-          List.of(ETH0),
-          groups,
-          TIMING,
-          failback,
-          LIMITS,
-          1,
-          PingNodes.NONE,
-          Quorum.OF_ALL,
-          FenceRules.NONE,
-          new AddressLease.Off(),
-          FlapLimit.OFF,
-          Tiebreaker.NONE,
-          HealthRules.NONE,
-          false,
-          moves.orElseGet(() -> GroupMoves.defaultFor(hosts.size(), groups)));
+      return Policy.builder(name, List.copyOf(hosts.keySet()), TIMING)
+          .links(List.of(ETH0))
+          .groups(groups)
+          .failback(failback)
+          .limits(LIMITS)
+          .moves(moves.orElseGet(() -> GroupMoves.defaultFor(hosts.size(), groups)))
+          .build();
     }
 
     private void step(Event event) {

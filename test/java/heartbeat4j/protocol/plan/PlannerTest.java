@@ -47,25 +47,15 @@ class PlannerTest {
 
   private static Policy policy(
       List<NodeName> nodes, List<Group> lines, Failback failback, Tiebreaker tiebreaker) {
-    Policy usual = DefaultPolicy.POLICY;
-    return new Policy(
-        N0,
-        nodes,
-        usual.links(),
-        lines,
-        usual.timing(),
-        failback,
-        usual.limits(),
-        1,
-        usual.pings(),
-        usual.quorum(),
-        usual.fencing(),
-        usual.lease(),
-        usual.flaps(),
-        tiebreaker,
-        usual.health(),
-        true,
-        GroupMoves.ALONE);
+    return DefaultPolicy.POLICY.toBuilder()
+        .self(N0)
+        .nodes(nodes)
+        .groups(lines)
+        .failback(failback)
+        .tiebreaker(tiebreaker)
+        .probesAddresses(true)
+        .moves(GroupMoves.ALONE)
+        .build();
   }
 
   private static Policy policy(int size, int groups, int shift) {

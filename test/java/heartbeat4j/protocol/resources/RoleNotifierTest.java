@@ -10,7 +10,6 @@ import heartbeat4j.protocol.model.Fixture;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.policy.Check;
 import heartbeat4j.protocol.model.policy.Failback;
-import heartbeat4j.protocol.model.policy.GroupMoves;
 import heartbeat4j.protocol.model.policy.HealthRules;
 import heartbeat4j.protocol.model.policy.Policy;
 import heartbeat4j.protocol.model.resource.Group;
@@ -194,23 +193,10 @@ class RoleNotifierTest {
   private Policy threeNodePolicy(NodeName self) {
     Group pinned =
         new Group(WEB, List.of(ALICE, Fixture.BOB), policy.groups().getFirst().resources());
-    return new Policy(
-        self,
-        List.of(ALICE, Fixture.BOB, self),
-        policy.links(),
-        List.of(pinned),
-        policy.timing(),
-        policy.failback(),
-        policy.limits(),
-        1,
-        policy.pings(),
-        policy.quorum(),
-        policy.fencing(),
-        policy.lease(),
-        policy.flaps(),
-        policy.tiebreaker(),
-        policy.health(),
-        false,
-        GroupMoves.TOGETHER);
+    return policy.toBuilder()
+        .self(self)
+        .nodes(List.of(ALICE, Fixture.BOB, self))
+        .groups(List.of(pinned))
+        .build();
   }
 }

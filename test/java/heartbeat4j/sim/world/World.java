@@ -159,26 +159,24 @@ public final class World {
       links.add(linkName(i));
     }
     Policy policy =
-        new Policy(
-            names.get(index),
-            file.map(ClusterFile::nodes).orElse(names),
-            links,
-            machines.get(index).groups(),
-            own,
-            clusterSetup.failbacks().get(index),
-            limits,
-            1,
-            pings.policy(own.deadtime()),
-            file.map(ClusterFile::quorumRules).orElseGet(() -> quorum(index)),
-            file.map(it -> it.fenceRules(fenceRules())).orElseGet(this::fenceRules),
-            sabotage == Sabotage.LEASE_IS_NOT_AWAITED && fixedLeaseSeconds().isPresent()
-                ? new AddressLease.Fixed(1)
-                : lease,
-            sabotage == Sabotage.MOVES_ARE_NOT_COUNTED ? FlapLimit.OFF : flaps,
-            sabotage == Sabotage.TIEBREAKER_IS_NOT_ASKED ? Tiebreaker.NONE : tiebreaker,
-            sabotage == Sabotage.POINTS_ARE_IGNORED ? HealthRules.NONE : checks.rules(),
-            probesAddresses,
-            moves[index]);
+        Policy.builder(names.get(index), file.map(ClusterFile::nodes).orElse(names), own)
+            .links(links)
+            .groups(machines.get(index).groups())
+            .failback(clusterSetup.failbacks().get(index))
+            .limits(limits)
+            .pings(pings.policy(own.deadtime()))
+            .quorum(file.map(ClusterFile::quorumRules).orElseGet(() -> quorum(index)))
+            .fencing(file.map(it -> it.fenceRules(fenceRules())).orElseGet(this::fenceRules))
+            .lease(
+                sabotage == Sabotage.LEASE_IS_NOT_AWAITED && fixedLeaseSeconds().isPresent()
+                    ? new AddressLease.Fixed(1)
+                    : lease)
+            .flaps(sabotage == Sabotage.MOVES_ARE_NOT_COUNTED ? FlapLimit.OFF : flaps)
+            .tiebreaker(sabotage == Sabotage.TIEBREAKER_IS_NOT_ASKED ? Tiebreaker.NONE : tiebreaker)
+            .health(sabotage == Sabotage.POINTS_ARE_IGNORED ? HealthRules.NONE : checks.rules())
+            .probesAddresses(probesAddresses)
+            .moves(moves[index])
+            .build();
     return new EngineConfig(
         policy,
         addressPolicy(),

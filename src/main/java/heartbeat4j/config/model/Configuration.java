@@ -2,7 +2,6 @@ package heartbeat4j.config.model;
 
 import static heartbeat4j.protocol.model.Invariants.check;
 
-import heartbeat4j.protocol.model.LinkName;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.policy.AddressLease;
 import heartbeat4j.protocol.model.policy.Failback;
@@ -28,33 +27,23 @@ import java.util.TreeSet;
 /**
  * The validated content of ha.cf, authkeys and haresources.
  *
- * @param nodes all members in ha.cf order, this one included
+ * @param policy the part that the protocol core needs
  * @param media in ha.cf order, without repetitions
- * @param pings the ping nodes, and whether their reachability moves groups
  * @param udpport the recorded value; each medium has its own port
  * @param clients respawn and failfast lines in their order
  * @param apiauth by client, Heartbeat's built-in permissions included
  * @param env what env lines set, without the prefix {@code HA_}; values may be secret
  * @param labels not part of the {@link #policy}, so that a changed label changes nothing else
- * @param groupMoves whether the groups of a node stay together
  * @param guarantee when a resource may be active on two nodes
- * @param quorum applies only with more than two nodes
- * @param flaps how often a group may move before optional moves are deferred
- * @param tiebreaker decides between two nodes that have lost contact
  * @param health this node's health checks and notify commands
  * @param parameters the value of every scalar directive as written, defaults included; by keyword,
  *     as scripts and API clients receive them
  * @param explicitDirectives the directives that are set in ha.cf
  */
 public record Configuration(
-    NodeName self,
-    List<NodeName> nodes,
+    Policy policy,
     List<MediumConfig> media,
-    Timing timing,
-    PingNodes pings,
-    Failback failback,
     int udpport,
-    int hopfudge,
     Logging logging,
     Wire wire,
     Daemon daemon,
@@ -63,29 +52,19 @@ public record Configuration(
     FenceConfig fencing,
     Map<String, String> env,
     AuthKeys keys,
-    List<Group> groups,
     GroupLabels labels,
-    GroupMoves groupMoves,
     Guarantee guarantee,
-    ScriptLimits limits,
     AddressRules addressRules,
-    Quorum quorum,
-    AddressLease lease,
-    FlapLimit flaps,
-    Tiebreaker tiebreaker,
     HealthConfig health,
     Map<String, String> parameters,
     Set<Directive> explicitDirectives) {
   public Configuration {
-    nodes = List.copyOf(nodes);
     media = List.copyOf(media);
     clients = List.copyOf(clients);
     apiauth = Collections.unmodifiableMap(new LinkedHashMap<>(apiauth));
     env = Collections.unmodifiableMap(new LinkedHashMap<>(env));
-    groups = List.copyOf(groups);
     parameters = Collections.unmodifiableMap(new LinkedHashMap<>(parameters));
     explicitDirectives = Collections.unmodifiableSet(new TreeSet<>(explicitDirectives));
-    check(nodes.contains(self), "node %s is not in %s", self, nodes);
     check(!media.isEmpty(), "no medium");
   }
 
@@ -169,9 +148,57 @@ public record Configuration(
     }
   }
 
+  public NodeName self() {
+    return policy.self();
+  }
+
+  public List<NodeName> nodes() {
+    return policy.nodes();
+  }
+
+  public Timing timing() {
+    return policy.timing();
+  }
+
+  public PingNodes pings() {
+    return policy.pings();
+  }
+
+  public Failback failback() {
+    return policy.failback();
+  }
+
+  public List<Group> groups() {
+    return policy.groups();
+  }
+
+  public GroupMoves groupMoves() {
+    return policy.moves();
+  }
+
+  public ScriptLimits limits() {
+    return policy.limits();
+  }
+
+  public Quorum quorum() {
+    return policy.quorum();
+  }
+
+  public AddressLease lease() {
+    return policy.lease();
+  }
+
+  public FlapLimit flaps() {
+    return policy.flaps();
+  }
+
+  public Tiebreaker tiebreaker() {
+    return policy.tiebreaker();
+  }
+
   /** All members but this one. */
   public List<NodeName> peers() {
-    return nodes.stream().filter(node -> !node.equals(self)).toList();
+    return policy.peers();
   }
 
   /** The value of a scalar directive, or of its alias, as written. */
@@ -180,7 +207,7 @@ public record Configuration(
   }
 
   public Ipfail ipfailMode() {
-    if (pings.ipfail()) {
+    if (pings().ipfail()) {
       return Ipfail.BUILT_IN;
     }
     return clients.stream().anyMatch(Client::isIpfail)
@@ -193,32 +220,9 @@ public record Configuration(
     return clients.stream().filter(client -> !client.isIpfail()).toList();
   }
 
-  /** The part of the configuration that the protocol core needs. */
-  public Policy policy() {
-    List<LinkName> links = media.stream().flatMap(m -> m.link().stream()).distinct().toList();
-    return new Policy(
-        self,
-        nodes,
-        links,
-        groups,
-        timing,
-        failback,
-        limits,
-        hopfudge,
-        pings,
-        quorum,
-        fencing.rules(),
-        lease,
-        flaps,
-        tiebreaker,
-        health.rules(),
-        addressRules.probe().isPresent(),
-        groupMoves());
-  }
-
   /** Omits the environment and the keys, which may be secret. */
   @Override
   public String toString() {
-    return "Configuration[" + self + " of " + nodes + ", " + groups.size() + " groups]";
+    return "Configuration[" + self() + " of " + nodes() + ", " + groups().size() + " groups]";
   }
 }

@@ -26,7 +26,7 @@ public record FenceConfig(
         : Duration.ZERO;
   }
 
-  FenceRules rules() {
+  public FenceRules rules() {
     return new FenceRules(
         method.map(
             fenceMethod -> new FenceDevice(fenceMethod.device(), fenceMethod.limit(), delay)),

@@ -119,7 +119,7 @@ public record HealthConfig(
         .toList();
   }
 
-  HealthRules rules() {
+  public HealthRules rules() {
     return new HealthRules(
         watches.stream().map(Watch::check).toList(),
         monitors,

@@ -66,27 +66,19 @@ public final class TakeoverRehearsal {
 
   /** The keys are not the real ones, whose lock the event loop must not wait for. */
   private static EngineConfig configOf(NodeName self, List<NodeName> nodes, EngineConfig real) {
-    Policy policy = real.policy();
     GroupName name = new GroupName(RESOURCES.getFirst().text());
     return new EngineConfig(
-        new Policy(
-            self,
-            nodes,
-            List.of(RehearsalHost.LINK),
-            List.of(new Group(name, List.of(nodes.getFirst()), RESOURCES)),
-            policy.timing(),
-            policy.failback(),
-            ScriptLimits.DEFAULT,
-            policy.hopfudge(),
-            PingNodes.NONE,
-            Quorum.OF_ALL,
-            policy.fencing(),
-            policy.lease(),
-            policy.flaps(),
-            Tiebreaker.NONE,
-            HealthRules.NONE,
-            policy.probesAddresses(),
-            policy.moves()),
+        real.policy().toBuilder()
+            .self(self)
+            .nodes(nodes)
+            .links(List.of(RehearsalHost.LINK))
+            .groups(List.of(new Group(name, List.of(nodes.getFirst()), RESOURCES)))
+            .limits(ScriptLimits.DEFAULT)
+            .pings(PingNodes.NONE)
+            .quorum(Quorum.OF_ALL)
+            .tiebreaker(Tiebreaker.NONE)
+            .health(HealthRules.NONE)
+            .build(),
         real.addresses(),
         Keyring.of(1, List.of(Key.of(1, Method.SHA1, "rehearsal"))),
         real.encodingOptions(),

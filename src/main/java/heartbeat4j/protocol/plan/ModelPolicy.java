@@ -51,24 +51,13 @@ final class ModelPolicy {
   static Policy of(ClusterSnapshot snapshot, Member member, Policy local) {
     List<Check> checks = checksProducingPenalty(member.penalty());
     checks.add(HOLD);
-    return new Policy(
-        member.name(),
-        local.nodes(),
-        List.of(LINK),
-        local.groups(),
-        local.timing(),
-        local.failback(),
-        local.limits(),
-        local.hopfudge(),
-        local.pings(),
-        local.quorum(),
-        new FenceRules(fenceDeviceOf(snapshot, member, local), local.fencing().stopFailure()),
-        local.lease(),
-        local.flaps(),
-        local.tiebreaker(),
-        new HealthRules(checks, List.of(), Duration.ZERO, Optional.empty()),
-        local.probesAddresses(),
-        local.moves());
+    return local.toBuilder()
+        .self(member.name())
+        .links(List.of(LINK))
+        .fencing(
+            new FenceRules(fenceDeviceOf(snapshot, member, local), local.fencing().stopFailure()))
+        .health(new HealthRules(checks, List.of(), Duration.ZERO, Optional.empty()))
+        .build();
   }
 
   /** A node that differs from the local one, as a witness may, also does so after a reload. */

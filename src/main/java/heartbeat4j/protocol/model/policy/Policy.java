@@ -113,32 +113,174 @@ public record Policy(
 
   /** Returns a copy without resource groups. */
   public Policy withoutGroups() {
-    return withGroupsAndMoves(List.of(), moves);
+    return toBuilder().groups(List.of()).build();
   }
 
   /** Returns a copy with another mode of moving groups. */
   public Policy withMoves(GroupMoves other) {
-    return withGroupsAndMoves(groups, other);
+    return toBuilder().moves(other).build();
   }
 
-  private Policy withGroupsAndMoves(List<Group> otherGroups, GroupMoves otherMoves) {
-    return new Policy(
-        self,
-        nodes,
-        links,
-        otherGroups,
-        timing,
-        failback,
-        limits,
-        hopfudge,
-        pings,
-        quorum,
-        fencing,
-        lease,
-        flaps,
-        tiebreaker,
-        health,
-        probesAddresses,
-        otherMoves);
+  /** Begins a policy without links and groups, in which every optional feature is off. */
+  public static Builder builder(NodeName self, List<NodeName> nodes, Timing timing) {
+    return new Builder(self, nodes, timing);
+  }
+
+  /** Begins a policy that equals this one. */
+  public Builder toBuilder() {
+    return new Builder(this);
+  }
+
+  /** Sets the components by name, so that a new component changes no caller that ignores it. */
+  public static final class Builder {
+    private NodeName self;
+    private List<NodeName> nodes;
+    private List<LinkName> links = List.of();
+    private List<Group> groups = List.of();
+    private Timing timing;
+    private Failback failback = Failback.OFF;
+    private ScriptLimits limits = ScriptLimits.DEFAULT;
+    private int hopfudge = 1;
+    private PingNodes pings = PingNodes.NONE;
+    private Quorum quorum = Quorum.OF_ALL;
+    private FenceRules fencing = FenceRules.NONE;
+    private AddressLease lease = new AddressLease.Off();
+    private FlapLimit flaps = FlapLimit.OFF;
+    private Tiebreaker tiebreaker = Tiebreaker.NONE;
+    private HealthRules health = HealthRules.NONE;
+    private boolean probesAddresses;
+    private GroupMoves moves = GroupMoves.TOGETHER;
+
+    private Builder(NodeName self, List<NodeName> nodes, Timing timing) {
+      this.self = self;
+      this.nodes = nodes;
+      this.timing = timing;
+    }
+
+    private Builder(Policy original) {
+      self = original.self;
+      nodes = original.nodes;
+      links = original.links;
+      groups = original.groups;
+      timing = original.timing;
+      failback = original.failback;
+      limits = original.limits;
+      hopfudge = original.hopfudge;
+      pings = original.pings;
+      quorum = original.quorum;
+      fencing = original.fencing;
+      lease = original.lease;
+      flaps = original.flaps;
+      tiebreaker = original.tiebreaker;
+      health = original.health;
+      probesAddresses = original.probesAddresses;
+      moves = original.moves;
+    }
+
+    public Builder self(NodeName value) {
+      self = value;
+      return this;
+    }
+
+    public Builder nodes(List<NodeName> value) {
+      nodes = value;
+      return this;
+    }
+
+    public Builder links(List<LinkName> value) {
+      links = value;
+      return this;
+    }
+
+    public Builder groups(List<Group> value) {
+      groups = value;
+      return this;
+    }
+
+    public Builder timing(Timing value) {
+      timing = value;
+      return this;
+    }
+
+    public Builder failback(Failback value) {
+      failback = value;
+      return this;
+    }
+
+    public Builder limits(ScriptLimits value) {
+      limits = value;
+      return this;
+    }
+
+    public Builder hopfudge(int value) {
+      hopfudge = value;
+      return this;
+    }
+
+    public Builder pings(PingNodes value) {
+      pings = value;
+      return this;
+    }
+
+    public Builder quorum(Quorum value) {
+      quorum = value;
+      return this;
+    }
+
+    public Builder fencing(FenceRules value) {
+      fencing = value;
+      return this;
+    }
+
+    public Builder lease(AddressLease value) {
+      lease = value;
+      return this;
+    }
+
+    public Builder flaps(FlapLimit value) {
+      flaps = value;
+      return this;
+    }
+
+    public Builder tiebreaker(Tiebreaker value) {
+      tiebreaker = value;
+      return this;
+    }
+
+    public Builder health(HealthRules value) {
+      health = value;
+      return this;
+    }
+
+    public Builder probesAddresses(boolean value) {
+      probesAddresses = value;
+      return this;
+    }
+
+    public Builder moves(GroupMoves value) {
+      moves = value;
+      return this;
+    }
+
+    public Policy build() {
+      return new Policy(
+          self,
+          nodes,
+          links,
+          groups,
+          timing,
+          failback,
+          limits,
+          hopfudge,
+          pings,
+          quorum,
+          fencing,
+          lease,
+          flaps,
+          tiebreaker,
+          health,
+          probesAddresses,
+          moves);
+    }
   }
 }
