@@ -67,20 +67,10 @@ public class ManualIT {
 
       LabSsh.installForPackage(lab);
       followTutorial(lab);
-      // The last one removes the package from alice.
-      for (String page :
-          List.of(
-              "configuration-management",
-              "commands",
-              "compatibility-with-heartbeat-3",
-              "write-a-resource-script",
-              "operations-and-maintenance",
-              "back-up-and-undo",
-              "stop-and-start-the-cluster",
-              "troubleshooting",
-              "install")) {
-        Guide.of(PAGES.resolve(page + ".md"), lab).follow();
-      }
+      followProcedures(lab);
+      followConfigurationChanges(lab);
+      // This removes the package from alice, so that the group and its MailTo move to bob.
+      Guide.of(PAGES.resolve("install.md"), lab).follow();
 
       lab.await(
           "alice has left",
@@ -108,6 +98,29 @@ public class ManualIT {
     bob.heal("eth0");
     bob.run("systemctl", "start", "heartbeat").mustSucceed();
     Guide.of(tutorial.after(POWER_CUT), lab).follow();
+  }
+
+  /** Each page begins with the tutorial's single group; in the end, it runs on alice again. */
+  private static void followProcedures(Lab lab) throws IOException {
+    for (String page :
+        List.of(
+            "specification/configuration-changes",
+            "compatibility-with-heartbeat-3",
+            "services",
+            "operations-and-maintenance",
+            "stop-and-start-the-cluster",
+            "troubleshooting")) {
+      Guide.of(PAGES.resolve(page + ".md"), lab).follow();
+    }
+  }
+
+  /**
+   * These sections come late, because they add MailTo to the group. ClusterCommandsIT follows the
+   * page's first section.
+   */
+  private static void followConfigurationChanges(Lab lab) throws IOException {
+    ManualPage page = ManualPage.read(PAGES.resolve("change-the-configuration.md"));
+    Guide.of(page.after("Apply a change"), lab).follow();
   }
 
   private static void prepare(Lab lab, LabHost host, Path built) throws IOException {

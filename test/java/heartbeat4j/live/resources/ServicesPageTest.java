@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /** The manual lists the lines that {@link ServicesIT} runs. */
 class ServicesPageTest {
-  private static final Path PAGE = Path.of("src/site/markdown/tested-services.md");
+  private static final Path PAGE = Path.of("src/site/markdown/services.md");
 
   @Test
   void theManualHasTheTestedLinesOfEveryService() throws IOException {

@@ -99,6 +99,16 @@ class ManualOutputTest {
   }
 
   @Test
+  void operationsShowThePlanForAPowerLoss() throws IOException, NoPlanException {
+    startPair();
+
+    assertPageShows(
+        "operations-and-maintenance.md",
+        "bob# ha plan --kill alice",
+        plan(new Change.Kill(alice.name())));
+  }
+
+  @Test
   void monitoringShowsTheJsonOfADeadNode() throws IOException {
     startPair();
     alice.powerCut();
