@@ -3,8 +3,8 @@ package heartbeat4j.tools;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import heartbeat4j.live.ManualPage;
-import heartbeat4j.live.ManualPage.Step;
+import heartbeat4j.live.lab.ManualPage;
+import heartbeat4j.live.lab.ManualPage.Step;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
