@@ -8,11 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import heartbeat4j.sim.Simulation;
 import heartbeat4j.sim.checks.Violation;
 import heartbeat4j.sim.scenarios.Scenario;
+import heartbeat4j.sim.scenarios.ScenarioFiles;
 import heartbeat4j.sim.world.ClusterSetup;
 import heartbeat4j.sim.world.World;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -113,7 +112,7 @@ class SabotageTest {
     "RESOURCES_ARE_NOT_LISTED, disk-wanted-by-both-nodes"
   })
   void sabotageIsDetectedInAScenario(Sabotage sabotage, String name) throws IOException {
-    List<String> scenario = Files.readAllLines(Path.of("test/scenarios/" + name + ".txt"));
+    List<String> scenario = ScenarioFiles.read(name);
 
     assertThrows(Violation.class, () -> Scenario.play(scenario, sabotage));
   }
@@ -125,7 +124,7 @@ class SabotageTest {
     "VOTE_IS_FORGOTTEN_AT_RESTART, voter-restarts-before-a-takeover, rule 6: carol votes"
   })
   void modelNamesTheBrokenRule(Sabotage sabotage, String name, String rule) throws IOException {
-    List<String> scenario = Files.readAllLines(Path.of("test/scenarios/" + name + ".txt"));
+    List<String> scenario = ScenarioFiles.read(name);
 
     String violation = Scenario.modelViolation(scenario, sabotage).orElse("no violation");
 
@@ -139,7 +138,7 @@ class SabotageTest {
     "DEAF_NODE_SAYS_THAT_IT_HEARS, one-way-cut"
   })
   void sabotageChangesTheTranscript(Sabotage sabotage, String name) throws IOException {
-    List<String> scenario = Files.readAllLines(Path.of("test/scenarios/" + name + ".txt"));
+    List<String> scenario = ScenarioFiles.read(name);
 
     assertNotEquals(scenario, Scenario.play(scenario, sabotage));
   }

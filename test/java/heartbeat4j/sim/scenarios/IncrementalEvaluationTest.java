@@ -7,8 +7,6 @@ import heartbeat4j.protocol.placement.PlacementContext;
 import heartbeat4j.protocol.placement.PlacementFactory;
 import heartbeat4j.protocol.safety.voting.ClaimState;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.Execution;
@@ -36,9 +34,9 @@ class IncrementalEvaluationTest {
   }
 
   @ParameterizedTest
-  @MethodSource("heartbeat4j.sim.scenarios.ScenarioTest#scenarios")
+  @MethodSource("heartbeat4j.sim.scenarios.ScenarioFiles#names")
   void fullEvaluationGivesTheRecordedTranscript(String name) throws IOException {
-    List<String> expected = Files.readAllLines(Path.of("test/scenarios", name));
+    List<String> expected = ScenarioFiles.read(name);
 
     List<String> actual = Scenario.play(expected, new FullEvaluation());
 

@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -27,31 +26,21 @@ class ScenarioTest {
   /** Matches the settings of scenarios that are not replayed with other values of groups_move. */
   private static final String OTHER_KIND = "(nodes|witness|groups_move|auto_failback legacy).*";
 
-  static List<String> scenarios() throws IOException {
-    try (Stream<Path> files = Files.list(Path.of("test/scenarios"))) {
-      return files
-          .map(f -> f.getFileName().toString())
-          .filter(name -> name.endsWith(".txt"))
-          .sorted()
-          .toList();
-    }
-  }
-
   /** Scenarios that end differently under the Heartbeat 3 protocol, and why that is correct. */
   private static final Map<String, String> DIFFERENT =
       Map.of(
-          "fenced-deaf-owner-retries-start.txt",
+          "fenced-deaf-owner-retries-start",
           "beside a Heartbeat no start is retried until fencing is confirmed",
-          "lost-claims.txt",
+          "lost-claims",
           "fewer packets are sent, so that eight lost ones last longer",
-          "standby-on-both.txt",
+          "standby-on-both",
           "both get what they are asked for: the groups change places");
 
   /** The scenarios of a pair whose outcome must not depend on groups_move. */
   static List<String> comparableScenarios() throws IOException {
     List<String> names = new ArrayList<>();
-    for (String name : scenarios()) {
-      List<String> lines = Files.readAllLines(Path.of("test/scenarios", name));
+    for (String name : ScenarioFiles.names()) {
+      List<String> lines = ScenarioFiles.read(name);
       boolean pair = lines.stream().noneMatch(line -> line.matches(OTHER_KIND));
       if (pair && !DIFFERENT.containsKey(name)) {
         names.add(name);
@@ -64,7 +53,7 @@ class ScenarioTest {
   @ParameterizedTest
   @MethodSource("comparableScenarios")
   void placementIsTheSameForEveryGroupsMoveSetting(String name) throws IOException {
-    List<String> written = Files.readAllLines(Path.of("test/scenarios", name));
+    List<String> written = ScenarioFiles.read(name);
 
     for (GroupMoves moves : List.of(GroupMoves.AS_HEARTBEAT, GroupMoves.ALONE)) {
       List<String> actual = Scenario.play(written, moves);
@@ -79,9 +68,9 @@ class ScenarioTest {
   }
 
   @ParameterizedTest
-  @MethodSource("scenarios")
+  @MethodSource("heartbeat4j.sim.scenarios.ScenarioFiles#names")
   void transcriptMatchesTheRecordedOne(String name) throws IOException {
-    Path file = Path.of("test/scenarios", name);
+    Path file = ScenarioFiles.path(name);
     List<String> expected = Files.readAllLines(file);
 
     List<String> actual = Scenario.play(expected);

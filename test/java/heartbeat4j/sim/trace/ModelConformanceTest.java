@@ -7,13 +7,12 @@ import heartbeat4j.sim.checks.Coverage;
 import heartbeat4j.sim.members.EditedCluster;
 import heartbeat4j.sim.sabotage.Sabotage;
 import heartbeat4j.sim.scenarios.Scenario;
+import heartbeat4j.sim.scenarios.ScenarioFiles;
 import heartbeat4j.sim.world.ClusterFile;
 import heartbeat4j.sim.world.Faults;
 import heartbeat4j.sim.world.Machine;
 import heartbeat4j.sim.world.World;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
@@ -85,7 +84,7 @@ class ModelConformanceTest {
   }
 
   private static Coverage playFile(String name) throws IOException {
-    return play(Files.readString(Path.of("test/scenarios", name + ".txt")));
+    return Scenario.coverage(ScenarioFiles.read(name));
   }
 
   /** The owner of a pair is the first to read an ha.cf with a third node. */
