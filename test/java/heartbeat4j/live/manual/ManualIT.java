@@ -7,6 +7,7 @@ import heartbeat4j.live.lab.LabCondition;
 import heartbeat4j.live.lab.LabHost;
 import heartbeat4j.live.lab.LabSsh;
 import heartbeat4j.live.lab.LabTest;
+import heartbeat4j.live.lab.ManualPage;
 import heartbeat4j.live.lab.Pair;
 import heartbeat4j.live.packaging.PackageIT;
 import java.io.IOException;
