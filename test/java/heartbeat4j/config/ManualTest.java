@@ -93,7 +93,7 @@ class ManualTest {
   }
 
   private static List<Path> pages() throws IOException {
-    try (Stream<Path> files = Files.list(PAGE.getParent())) {
+    try (Stream<Path> files = Files.walk(PAGE.getParent())) {
       return files.filter(file -> file.toString().endsWith(".md")).sorted().toList();
     }
   }

@@ -56,10 +56,10 @@ class ClusterCommandsIT {
 
       follow("change-the-configuration", "Apply a change");
       assertTrue(alice.holds("198.51.100.101"));
-      follow("authkeys", "Rotate the key");
+      follow("nodes-and-keys", "Rotate the key");
       interruptKeyRotation();
-      follow("add-remove-or-replace-a-node", "Add a node or a witness");
-      follow("add-remove-or-replace-a-node", "Remove a node or a witness");
+      follow("nodes-and-keys", "Add a node or a witness");
+      follow("nodes-and-keys", "Remove a node or a witness");
       assertFalse(lab.host("carol").daemonRuns());
       applyScriptsThroughSudo();
       String add = "ha node add carol --yes";

@@ -18,11 +18,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests the devices, commands and script of the manual's fencing page against a mock ipmitool that
+ * Tests the devices, commands and script of the manual's fencing pages against a mock ipmitool that
  * records its arguments.
  */
 class FencingPageIT {
-  private static final Path PAGE = Path.of("src/site/markdown/fencing.md");
+  private static final Path GUIDE = Path.of("src/site/markdown/fencing.md");
+  private static final Path SPECIFICATION = Path.of("src/site/markdown/specification/fencing.md");
   private static final String PARAMETERS = "/etc/ha.d/ipmi";
   private static final Pattern DEVICE =
       Pattern.compile("^stonith_host +\\S+ +(\\S+) +(.+)$", Pattern.MULTILINE);
@@ -32,7 +33,7 @@ class FencingPageIT {
 
   @BeforeEach
   void installDevice() throws IOException {
-    page = Files.readString(PAGE);
+    page = Files.readString(GUIDE) + Files.readString(SPECIFICATION);
     Path tool = directory.resolve("ipmitool");
     String text = "#!/bin/sh\necho \"$*\" >>%s\necho Chassis Power is on\n";
     Files.writeString(tool, text.formatted(directory.resolve("asked")));
@@ -42,7 +43,7 @@ class FencingPageIT {
   /** The text of the first code block with this info string. */
   private String block(String kind) {
     int begin = page.indexOf("```" + kind + "\n") + kind.length() + 4;
-    assertTrue(begin > kind.length() + 4, kind + " is not in " + PAGE);
+    assertTrue(begin > kind.length() + 4, kind + " is not in " + GUIDE + " or " + SPECIFICATION);
     return page.substring(begin, page.indexOf("```", begin));
   }
 

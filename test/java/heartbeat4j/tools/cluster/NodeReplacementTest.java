@@ -5,10 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.live.lab.ManualPage;
 import heartbeat4j.tools.cluster.ConfigDistribution.Mode;
 import heartbeat4j.tools.cluster.InProcessCluster.Host;
 import heartbeat4j.tools.remote.NodeException;
 import heartbeat4j.tools.remote.Reachability;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -83,6 +85,19 @@ class NodeReplacementTest {
         expected.replace(bob.address, dave.address).lines().sorted().toList(),
         dave.read("ha.cf").lines().sorted().toList());
     assertRefused("ha node replace dave bob", apply(Mode.UNDO));
+  }
+
+  @Test
+  void manualShowsTheReplacementOfADeadNode() throws IOException {
+    ManualPage page = ManualPage.read(Path.of("src/site/markdown/nodes-and-keys.md"));
+    ManualPage.Step shown = page.section("Replace a dead node").steps().getFirst();
+    bob.powerOff();
+    cluster.output.getBuffer().setLength(0);
+
+    run(replace("bob", "dave"));
+
+    assertEquals("ha node replace bob dave --yes", shown.command());
+    assertTrue(shown.matchesOutput(cluster.output.toString()), cluster.output::toString);
   }
 
   @Test
