@@ -115,4 +115,4 @@ jobs:
           MANUAL: ${{ github.server_url }}/${{ github.repository }}/blob/${{ github.ref_name }}/src/site/markdown
         run: |
           gh release create "$GITHUB_REF_NAME" release/* --verify-tag --title "heartbeat4j ${GITHUB_REF_NAME#v}" \
-            --notes "See the [changelog]($MANUAL/changelog.md), and how to [install]($MANUAL/install.md) or [upgrade]($MANUAL/upgrade.md)."
+            --notes "See the [changelog]($MANUAL/changelog.md), and how to [install]($MANUAL/install.md) or [upgrade]($MANUAL/install.md#upgrade)."
