@@ -35,7 +35,7 @@ final class DeadInterfaceSafety {
 
   /** Called once in every keepalive. */
   void audit(Machine machine) {
-    boolean isHeartbeat4j = world.kind(machine.index()) == NodeProgram.Kind.OURS;
+    boolean isHeartbeat4j = world.kind(machine.index()) == NodeProgram.Kind.HEARTBEAT4J;
     boolean legacyProtocol =
         world.mayUseHeartbeat3Protocol()
             && world.clusterSetup().failbacks().contains(Failback.LEGACY);

@@ -48,7 +48,7 @@ final class Heartbeat3Faults {
     if (!world.clusterSetup().hasHeartbeat3()) {
       return false;
     }
-    Machine heartbeat = world.kind(taker.index()) == NodeProgram.Kind.C ? taker : owner;
+    Machine heartbeat = world.kind(taker.index()) == NodeProgram.Kind.HEARTBEAT3 ? taker : owner;
     Machine heartbeat4jNode = world.other(heartbeat);
     String key = key(heartbeat, group);
     long acquisitionBegan = acquisitions.beganAt(key(heartbeat4jNode, group));

@@ -75,7 +75,7 @@ public final class Heartbeat3Safety {
     if (message.header().sequence() > 0 && !(message.body() instanceof Body.Status)) {
       world.trace(machine.name(), "says " + message.header().sequence() + " " + message.body());
     }
-    if (world.kind(machine.index()) != NodeProgram.Kind.OURS) {
+    if (world.kind(machine.index()) != NodeProgram.Kind.HEARTBEAT4J) {
       return;
     }
     long number = message.header().sequence();

@@ -36,7 +36,7 @@ final class LeaseSafety {
   void onOverlap(Machine taker, Machine owner, ResourceSlot slot) {
     GroupName group = slot.group();
     boolean leased =
-        world.kind(owner.index()) == NodeProgram.Kind.OURS && owner.leases().isInForce();
+        world.kind(owner.index()) == NodeProgram.Kind.HEARTBEAT4J && owner.leases().isInForce();
     boolean address = slot.isAddress();
     if (!address || !leased || owner.isResponsive() || world.hasUnreliableStatus(group)) {
       return;
@@ -51,7 +51,8 @@ final class LeaseSafety {
     long deadtime = world.timing().deadtime().toNanos();
     long silent = silence.applyAsLong(taker, owner);
     // A Heartbeat 3 that has stalled takes over before it reads its queued packets.
-    boolean hasty = world.kind(taker.index()) == NodeProgram.Kind.C && silent < deadtime * 0.998;
+    boolean hasty =
+        world.kind(taker.index()) == NodeProgram.Kind.HEARTBEAT3 && silent < deadtime * 0.998;
     long spare = Math.max(0, deadtime - owner.leases().expiryNanosMax());
     long lost = owner.leases().lastBeat() - (world.now() - silent);
     // A VM pause prolongs the lease by its length, and neither node can know.

@@ -83,7 +83,8 @@ final class Liveness {
       return Optional.of("a daemon does not run");
     }
     if (!alice.get().settled() || !bob.get().settled()) {
-      return Optional.of("not settled: %s / %s".formatted(alice.get().words(), bob.get().words()));
+      return Optional.of(
+          "not settled: %s / %s".formatted(alice.get().description(), bob.get().description()));
     }
     Optional<Holdings> ours = alice.get().holdings();
     Optional<Holdings> theirs = bob.get().holdings();
@@ -156,7 +157,7 @@ final class Liveness {
     if (status.isEmpty()) {
       return Optional.of("no daemon runs on " + machine.name());
     }
-    String description = machine.view().orElseThrow().words();
+    String description = machine.view().orElseThrow().description();
     if (!status.get().settled()) {
       return Optional.of(machine.name() + " is not settled: " + description);
     }

@@ -50,7 +50,7 @@ public final class RequiredCheckSafety {
 
   /** A start is decided at the preceding status call, and may then queue behind other scripts. */
   void onScriptLaunched(Machine machine, GroupName group, ResourceSlot slot, Verb verb) {
-    if (required.isEmpty() || world.kind(machine.index()) == NodeProgram.Kind.C) {
+    if (required.isEmpty() || world.kind(machine.index()) == NodeProgram.Kind.HEARTBEAT3) {
       return;
     }
     if (verb == Verb.STATUS) {

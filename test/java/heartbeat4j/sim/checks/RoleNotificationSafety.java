@@ -28,7 +28,8 @@ public final class RoleNotificationSafety {
 
   public void onRoleNotified(Machine machine, Action.NotifyRole notification) {
     String key = Acquisitions.key(machine, notification.group());
-    if (world.sabotage() == Sabotage.RELEASE_IS_NOT_TOLD && notification.role() == Role.BACKUP) {
+    if (world.sabotage() == Sabotage.RELEASE_IS_NOT_NOTIFIED
+        && notification.role() == Role.BACKUP) {
       return;
     }
     Optional<Role> before = Optional.ofNullable(lastRoles.put(key, notification.role()));
@@ -86,7 +87,7 @@ public final class RoleNotificationSafety {
       for (Group group : world.groups()) {
         boolean master = lastRole(machine, group.name()).equals(Optional.of(Role.MASTER));
         boolean notifies =
-            world.kind(machine.index()) == NodeProgram.Kind.OURS && machine.daemonRuns();
+            world.kind(machine.index()) == NodeProgram.Kind.HEARTBEAT4J && machine.daemonRuns();
         if (notifies && master != machine.scripts().runsAll(group.name())) {
           return Optional.of(
               "%s told that it is %s for %s"

@@ -76,7 +76,7 @@ public final class StopOrderCheck {
   void onStopLaunched(GroupName group, ResourceSlot slot) {
     Resource stopping = slot.resource();
     // Heartbeat 3 continues to the left after a failed stop.
-    if (changesInPlace(stopping) || world.kind(machine.index()) == NodeProgram.Kind.C) {
+    if (changesInPlace(stopping) || world.kind(machine.index()) == NodeProgram.Kind.HEARTBEAT3) {
       return;
     }
     Group recorded = machine.marks().get(group);

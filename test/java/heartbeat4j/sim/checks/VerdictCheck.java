@@ -138,7 +138,7 @@ public final class VerdictCheck {
     boolean monitored = monitors(line).findAny().isPresent();
     for (Machine machine : world.machines()) {
       boolean heartbeat3 =
-          world.kind(machine.index()) == NodeProgram.Kind.C && machine.daemonRuns();
+          world.kind(machine.index()) == NodeProgram.Kind.HEARTBEAT3 && machine.daemonRuns();
       if (hasDisabledGroup(machine)
           || heartbeat3
           || (!monitored && machine.scripts().hasCrashedSince(line.name(), 0))) {

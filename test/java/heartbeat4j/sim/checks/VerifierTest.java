@@ -48,7 +48,7 @@ class VerifierTest {
   private static World world(int witnesses) {
     ClusterSetup clusterSetup =
         new ClusterSetup(
-            Collections.nCopies(3, NodeProgram.Kind.PUPPET),
+            Collections.nCopies(3, NodeProgram.Kind.PASSIVE),
             Collections.nCopies(3, Failback.ON),
             witnesses,
             true,

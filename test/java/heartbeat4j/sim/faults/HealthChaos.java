@@ -197,7 +197,7 @@ public final class HealthChaos {
 
   /** A group fails back from Heartbeat 3 only if the heartbeat4j node's ha.cf says so. */
   private boolean failsBack() {
-    int ours = world.kind(0) == NodeProgram.Kind.C ? 1 : 0;
+    int ours = world.kind(0) == NodeProgram.Kind.HEARTBEAT3 ? 1 : 0;
     return world.clusterSetup().failbacks().get(ours) != Failback.OFF;
   }
 

@@ -53,8 +53,8 @@ public final class RestartChaos {
   }
 
   private static boolean breaksRestarts(Sabotage sabotage) {
-    return sabotage == Sabotage.RESTART_KEEPS_WITHOUT_ASKING
-        || sabotage == Sabotage.RESTART_FORGETS_WHAT_IT_PROMISED;
+    return sabotage == Sabotage.RESTART_IGNORES_PEERS
+        || sabotage == Sabotage.EXTENDED_LEASE_IS_NOT_ADVERTISED;
   }
 
   /** Whether this run has planned restarts. */

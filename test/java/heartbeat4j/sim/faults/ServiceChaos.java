@@ -9,7 +9,7 @@ import heartbeat4j.sim.world.Machine;
 import heartbeat4j.sim.world.ResourceSlot;
 import heartbeat4j.sim.world.SimulatedLeases;
 import heartbeat4j.sim.world.SimulatedScripts;
-import heartbeat4j.sim.world.SimulatedScripts.Sickness;
+import heartbeat4j.sim.world.SimulatedScripts.ApplicationFault;
 import heartbeat4j.sim.world.World;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -120,8 +120,10 @@ public final class ServiceChaos {
     SimulatedScripts scripts = machine.scripts();
     if (scripts.hasApplicationCheck(group, group.resources().get(index))
         && applicationRandom.nextInt(4) > 0) {
-      Sickness passing = applicationRandom.nextBoolean() ? Sickness.HANGS : Sickness.UNTIL_STOPPED;
-      scripts.sicken(new ResourceSlot(group, index), permanently ? Sickness.ALWAYS : passing);
+      ApplicationFault passing =
+          applicationRandom.nextBoolean() ? ApplicationFault.HANGS : ApplicationFault.UNTIL_STOPPED;
+      scripts.injectApplicationFault(
+          new ResourceSlot(group, index), permanently ? ApplicationFault.ALWAYS : passing);
     } else {
       scripts.crash(group.name(), index, permanently);
     }

@@ -20,7 +20,7 @@ public final class ForgedAcknowledgements {
   }
 
   private boolean isActive() {
-    return world.sabotage() == Sabotage.DEAF_NODE_SAYS_THAT_IT_HEARS
+    return world.sabotage() == Sabotage.LOST_HEARTBEATS_ARE_ACKNOWLEDGED
         || world.sabotage() == Sabotage.EARLIER_VOTES_COUNT;
   }
 

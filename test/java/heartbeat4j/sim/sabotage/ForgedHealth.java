@@ -19,8 +19,8 @@ public final class ForgedHealth {
   /** Returns the packet unchanged unless this sabotage is active. */
   public byte[] forge(byte[] packet) {
     boolean forged =
-        world.sabotage() == Sabotage.HEALTH_IS_NOT_TOLD
-            || world.sabotage() == Sabotage.POINTS_ARE_NOT_TOLD;
+        world.sabotage() == Sabotage.LOCAL_HEALTH_IS_NOT_ADVERTISED
+            || world.sabotage() == Sabotage.HEALTH_PENALTY_IS_NOT_ADVERTISED;
     return forged ? forger.rewrite(packet, this::asHealthy) : packet;
   }
 
@@ -29,7 +29,7 @@ public final class ForgedHealth {
       return message;
     }
     HealthReport original = status.health();
-    boolean checks = world.sabotage() == Sabotage.POINTS_ARE_NOT_TOLD;
+    boolean checks = world.sabotage() == Sabotage.HEALTH_PENALTY_IS_NOT_ADVERTISED;
     HealthReport healthy =
         new HealthReport(
             checks ? original.health() : 0,

@@ -6,11 +6,11 @@ public enum Sabotage {
   /** The daemons learn nothing about applied changes and the files beyond haresources. */
   MISSED_CHANGES_ARE_IGNORED,
   /** A restarted daemon reuses its previous generation. */
-  GENERATION_STANDS_STILL,
+  GENERATION_IS_REUSED,
   /** The daemon's clock does not run while its machine is suspended. */
-  CLOCK_STANDS_STILL_IN_SUSPEND,
+  CLOCK_STOPS_DURING_SUSPEND,
   /** After a pause, all timers fire before the queued packets are read. */
-  JUDGES_BEFORE_BACKLOG,
+  TIMERS_FIRE_BEFORE_QUEUED_PACKETS,
   /** Nodes take over after half the configured deadtime. */
   DEADTIME_IS_HALVED,
   /** A stop is reported as done while the resource still runs. */
@@ -26,39 +26,39 @@ public enum Sabotage {
   /** The fence delay is skipped, so neither node of a pair lets the other go first. */
   FENCE_WITHOUT_DELAY,
   /** Nodes do not advertise poor reception, and so declare peers dead later than expected. */
-  HEALTH_IS_NOT_TOLD,
+  LOCAL_HEALTH_IS_NOT_ADVERTISED,
   /** A node mistakes its own stall for the silence of its peers. */
   FENCE_ON_STALE_EVIDENCE,
   /** A node does not notice a short stall. */
-  LATENESS_IS_NOT_NOTICED,
+  SHORT_STALL_IS_NOT_DETECTED,
   /** Groups move as often as anything asks for it, as with {@code flap_damping off}. */
   MOVES_ARE_NOT_COUNTED,
   /** Nodes run no health checks, as if ha.cf named none. */
-  POINTS_ARE_IGNORED,
+  HEALTH_CHECKS_ARE_IGNORED,
   /** Each node advertises itself as healthy, so a group that is unhealthy everywhere flaps. */
-  POINTS_ARE_NOT_TOLD,
+  HEALTH_PENALTY_IS_NOT_ADVERTISED,
   /** A failed stop is reported as successful. */
   STOP_FAILURE_IS_IGNORED,
   /** Nodes advertise a shorter lease than their kernel applies. */
   LEASE_IS_NOT_AWAITED,
   /** Nodes advertise that they send ARP probes before adding an address, but send none. */
-  ADDRESSES_ARE_TAKEN_UNASKED,
+  ADDRESS_PROBES_ARE_SKIPPED,
   /** The leases of a stalled daemon keep being renewed. */
   LEASE_IS_REFRESHED_IN_A_STALL,
   /** A node that receives nothing still acknowledges heartbeats, hiding its coming takeover. */
-  DEAF_NODE_SAYS_THAT_IT_HEARS,
+  LOST_HEARTBEATS_ARE_ACKNOWLEDGED,
   /** A restarted daemon keeps running its groups without consulting its peers. */
-  RESTART_KEEPS_WITHOUT_ASKING,
+  RESTART_IGNORES_PEERS,
   /** A daemon advertises the normal lease for addresses that a planned restart has extended. */
-  RESTART_FORGETS_WHAT_IT_PROMISED,
+  EXTENDED_LEASE_IS_NOT_ADVERTISED,
   /** A node takes over from a silent peer without consulting the tie-breaker. */
-  TIEBREAKER_IS_NOT_ASKED,
+  TIEBREAKER_IS_SKIPPED,
   /** An isolated node believes that the tie-breaker replies. */
   ISOLATED_OWNER_STAYS,
   /** A service that dies is not noticed, as in Heartbeat. */
   NOTHING_IS_MONITORED,
   /** Notification scripts do not learn that a group was released. */
-  RELEASE_IS_NOT_TOLD,
+  RELEASE_IS_NOT_NOTIFIED,
 
   /** While haresources changes, nodes do not learn which resources their peers run or want. */
   RESOURCES_ARE_NOT_LISTED,
@@ -85,14 +85,14 @@ public enum Sabotage {
 
   /** Whether the sabotage is detectable only in a run with health checks. */
   public boolean breaksHealth() {
-    return this == POINTS_ARE_IGNORED || this == POINTS_ARE_NOT_TOLD;
+    return this == HEALTH_CHECKS_ARE_IGNORED || this == HEALTH_PENALTY_IS_NOT_ADVERTISED;
   }
 
   /** Whether ARP probes would mask the sabotage, by finding the previous owner of the address. */
   public boolean isMaskedByProbes() {
     return this == LEASE_IS_NOT_AWAITED
         || this == LEASE_IS_REFRESHED_IN_A_STALL
-        || this == RESTART_FORGETS_WHAT_IT_PROMISED
+        || this == EXTENDED_LEASE_IS_NOT_ADVERTISED
         || this == VOTE_IS_FREED_EARLY;
   }
 

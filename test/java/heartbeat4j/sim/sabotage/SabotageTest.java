@@ -39,8 +39,8 @@ class SabotageTest {
           Sabotage.SIGNATURE_IS_NOT_CHECKED, 8,
           Sabotage.FENCING_IS_CONFIRMED_LATE, 29,
           Sabotage.FENCE_WITHOUT_DELAY, 12,
-          Sabotage.LATENESS_IS_NOT_NOTICED, 22,
-          Sabotage.ADDRESSES_ARE_TAKEN_UNASKED, 10,
+          Sabotage.SHORT_STALL_IS_NOT_DETECTED, 22,
+          Sabotage.ADDRESS_PROBES_ARE_SKIPPED, 10,
           Sabotage.VOTE_IS_GIVEN_TWICE, 6,
           Sabotage.OWNER_IGNORES_LOST_MAJORITY, 7);
 
@@ -54,8 +54,8 @@ class SabotageTest {
         "MISSED_CHANGES_ARE_IGNORED",
         "WITNESS_IS_NOT_FENCED",
         "LEASE_IS_NOT_AWAITED",
-        "RESTART_KEEPS_WITHOUT_ASKING",
-        "RESTART_FORGETS_WHAT_IT_PROMISED",
+        "RESTART_IGNORES_PEERS",
+        "EXTENDED_LEASE_IS_NOT_ADVERTISED",
         "REPLAYS_ARE_RENUMBERED",
         "FENCING_IS_CONFIRMED_EARLY",
         "START_BEFORE_FENCED",
@@ -63,8 +63,8 @@ class SabotageTest {
         "WATCHDOG_IS_FED_WITHOUT_VOTES",
         "VOTE_IS_FORGOTTEN_AT_RESTART",
         "EARLIER_VOTES_COUNT",
-        "HEALTH_IS_NOT_TOLD",
-        "DEAF_NODE_SAYS_THAT_IT_HEARS",
+        "LOCAL_HEALTH_IS_NOT_ADVERTISED",
+        "LOST_HEARTBEATS_ARE_ACKNOWLEDGED",
         "MOVES_ARE_NOT_COUNTED",
         "RESOURCES_ARE_NOT_LISTED"
       })
@@ -93,8 +93,8 @@ class SabotageTest {
   @ParameterizedTest
   @CsvSource({
     "LEASE_IS_NOT_AWAITED, lease-longer-than-deadtime",
-    "RESTART_KEEPS_WITHOUT_ASKING, planned-restart-too-long",
-    "RESTART_FORGETS_WHAT_IT_PROMISED, crash-after-planned-restart",
+    "RESTART_IGNORES_PEERS, planned-restart-too-long",
+    "EXTENDED_LEASE_IS_NOT_ADVERTISED, crash-after-planned-restart",
     "REPLAYS_ARE_RENUMBERED, replayed-shutdown",
     "FENCING_IS_CONFIRMED_EARLY, fence-delay-after-a-restart",
     "FENCING_IS_CONFIRMED_LATE, fence-delay-after-a-local-fault",
@@ -102,7 +102,7 @@ class SabotageTest {
     "START_BEFORE_FENCED, renamed-group-waits-for-fencing",
     "VOTE_IS_FREED_EARLY, self-fence-hung-stop",
     "VOTE_IS_FORGOTTEN_AT_RESTART, voter-between-two-starts-again",
-    "HEALTH_IS_NOT_TOLD, fence-delay-after-a-stall",
+    "LOCAL_HEALTH_IS_NOT_ADVERTISED, fence-delay-after-a-stall",
     "MISSED_CHANGES_ARE_IGNORED, outdated-node-gets-no-old-volume",
     "MISSED_CHANGES_ARE_IGNORED, outdated-node-leaves-the-owner-alone",
     "MISSED_CHANGES_ARE_IGNORED, outdated-node-learns-from-the-witness",
@@ -135,7 +135,7 @@ class SabotageTest {
   @ParameterizedTest
   @CsvSource({
     "MOVES_ARE_NOT_COUNTED, flapping-is-held",
-    "DEAF_NODE_SAYS_THAT_IT_HEARS, one-way-cut"
+    "LOST_HEARTBEATS_ARE_ACKNOWLEDGED, one-way-cut"
   })
   void sabotageChangesTheTranscript(Sabotage sabotage, String name) throws IOException {
     List<String> scenario = ScenarioFiles.read(name);

@@ -453,7 +453,7 @@ public final class Scenario {
       // die RESOURCE on MACHINE [always]: it crashes; with "always", after each start too
       case "die" -> crashService(words[1], machine(words[3]), words.length > 4);
       // sick RESOURCE on MACHINE [always|hangs]: it runs, but fails its application check
-      case "sick" -> sickenService(words);
+      case "sick" -> failApplicationCheck(words);
       // clear GROUP on MACHINE: an operator has repaired it there
       case "clear" -> submit(words[3], new OperatorCommand.Clear(new GroupName(words[1])));
       case "cure" -> machine(words[1]).scripts().stopCrashing();
@@ -532,16 +532,16 @@ public final class Scenario {
     output.add("      %s: %s; runs [%s]".formatted(machine.name(), description, runs));
   }
 
-  private void sickenService(String... words) {
+  private void failApplicationCheck(String... words) {
     Machine machine = machine(words[3]);
-    SimulatedScripts.Sickness sickness =
+    SimulatedScripts.ApplicationFault fault =
         words.length > 4
-            ? SimulatedScripts.Sickness.valueOf(words[4].toUpperCase(Locale.ROOT))
-            : SimulatedScripts.Sickness.UNTIL_STOPPED;
+            ? SimulatedScripts.ApplicationFault.valueOf(words[4].toUpperCase(Locale.ROOT))
+            : SimulatedScripts.ApplicationFault.UNTIL_STOPPED;
     for (Group group : machine.groups()) {
       int index = group.resources().indexOf(Resource.parse(words[1]));
       if (index >= 0) {
-        machine.scripts().sicken(new ResourceSlot(group, index), sickness);
+        machine.scripts().injectApplicationFault(new ResourceSlot(group, index), fault);
       }
     }
   }

@@ -134,7 +134,7 @@ final class RequiredCheckTrial {
   }
 
   private boolean fails(Machine machine, Group group) {
-    return world.kind(machine.index()) != NodeProgram.Kind.C
+    return world.kind(machine.index()) != NodeProgram.Kind.HEARTBEAT3
         && checks.stream()
             .filter(it -> it.appliesTo(group.name()))
             .anyMatch(it -> !world.checks().isPassing(machine, it.name()));

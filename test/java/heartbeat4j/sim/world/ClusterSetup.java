@@ -145,7 +145,7 @@ public record ClusterSetup(
 
   public static ClusterSetup heartbeat4jOnly(Failback failback, int machines, int witnesses) {
     return new ClusterSetup(
-        Collections.nCopies(machines, Kind.OURS),
+        Collections.nCopies(machines, Kind.HEARTBEAT4J),
         Collections.nCopies(machines, failback),
         witnesses,
         true,
@@ -162,7 +162,10 @@ public record ClusterSetup(
     Failback drawn = random.nextInt(5) == 0 ? values[random.nextInt(values.length)] : first;
     boolean alike = (first == Failback.LEGACY) == (drawn == Failback.LEGACY);
     Failback second = alike ? drawn : first;
-    List<Kind> kinds = firstIsHeartbeat3 ? List.of(Kind.C, Kind.OURS) : List.of(Kind.OURS, Kind.C);
+    List<Kind> kinds =
+        firstIsHeartbeat3
+            ? List.of(Kind.HEARTBEAT3, Kind.HEARTBEAT4J)
+            : List.of(Kind.HEARTBEAT4J, Kind.HEARTBEAT3);
     return new ClusterSetup(kinds, List.of(first, second), 0, true, GroupMoves.TOGETHER);
   }
 
@@ -177,7 +180,7 @@ public record ClusterSetup(
   }
 
   public boolean hasHeartbeat3() {
-    return kinds.contains(Kind.C);
+    return kinds.contains(Kind.HEARTBEAT3);
   }
 
   /** Whether there are more than two nodes, so that ownership is decided by votes. */

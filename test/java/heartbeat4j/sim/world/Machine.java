@@ -220,13 +220,13 @@ public final class Machine {
       world.install(this);
       loadedFile = file;
       scripts.killLeftovers();
-      if (world.kind(index) == NodeProgram.Kind.C) {
+      if (world.kind(index) == NodeProgram.Kind.HEARTBEAT3) {
         stopLeftoverGroups();
       }
       daemon = Optional.of(new SimulatedProcess(world, this, beginGeneration()));
       world.verifier().onDaemonStarted(this);
       world.verifier().roles().onDaemonStarted(this);
-      if (world.sabotage() == Sabotage.RESTART_KEEPS_WITHOUT_ASKING) {
+      if (world.sabotage() == Sabotage.RESTART_IGNORES_PEERS) {
         marks.keySet().forEach(scripts::keep);
       }
       daemon.get().begin();
@@ -239,7 +239,7 @@ public final class Machine {
   }
 
   private long nextGeneration() {
-    return world.sabotage() == Sabotage.GENERATION_STANDS_STILL
+    return world.sabotage() == Sabotage.GENERATION_IS_REUSED
         ? Math.max(1, storedGeneration)
         : storedGeneration == 0 ? world.wallSeconds() + 1 : storedGeneration + 1;
   }
@@ -328,7 +328,7 @@ public final class Machine {
     if (suspended) {
       suspended = false;
       watchdog.wakeUp();
-      if (world.sabotage() == Sabotage.CLOCK_STANDS_STILL_IN_SUSPEND) {
+      if (world.sabotage() == Sabotage.CLOCK_STOPS_DURING_SUSPEND) {
         clockStoppedNanos += world.now() - suspendedSince;
       }
       daemon.ifPresent(SimulatedProcess::resume);

@@ -12,11 +12,11 @@ import java.util.Optional;
 
 /** The cluster software on a simulated machine: heartbeat4j, a Heartbeat 3.0.6 model, or a stub. */
 public interface NodeProgram {
-  /** The installed program: OURS is heartbeat4j, C is Heartbeat 3, PUPPET is a passive stub. */
+  /** The installed program; PASSIVE is a stub that does nothing. */
   enum Kind {
-    OURS,
-    C,
-    PUPPET
+    HEARTBEAT4J,
+    HEARTBEAT3,
+    PASSIVE
   }
 
   /**
@@ -24,7 +24,7 @@ public interface NodeProgram {
    *
    * @param holdings absent when the program does not know, as Heartbeat in legacy mode
    */
-  record View(boolean settled, Optional<Holdings> holdings, String words) {}
+  record View(boolean settled, Optional<Holdings> holdings, String description) {}
 
   void packetArrived(Moment now, byte[] packet, LinkName link, String sender);
 

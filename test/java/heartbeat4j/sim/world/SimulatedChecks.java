@@ -209,7 +209,7 @@ public final class SimulatedChecks {
    * Heartbeat 3 always counts as healthy.
    */
   public int penalty(Machine machine, Group group) {
-    if (world.kind(machine.index()) == NodeProgram.Kind.C) {
+    if (world.kind(machine.index()) == NodeProgram.Kind.HEARTBEAT3) {
       return 0;
     }
     if (world.groups().stream()

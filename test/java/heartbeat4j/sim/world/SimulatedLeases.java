@@ -106,7 +106,7 @@ public final class SimulatedLeases {
 
   /** A starting daemon adopts the addresses of this group that its predecessor left. */
   AddressEvent adopt(Group left) {
-    boolean forgets = world.sabotage() == Sabotage.RESTART_FORGETS_WHAT_IT_PROMISED;
+    boolean forgets = world.sabotage() == Sabotage.EXTENDED_LEASE_IS_NOT_ADVERTISED;
     List<ResourceSlot> found = addresses(left).stream().filter(it -> runs(it) && !forgets).toList();
     long lease =
         configuredLease().effectiveSeconds(world.timing()).orElse(Integer.MAX_VALUE) * Time.SECOND;
@@ -232,7 +232,7 @@ public final class SimulatedLeases {
   }
 
   private void remove(ResourceSlot address) {
-    boolean ours = world.kind(machine.index()) == NodeProgram.Kind.OURS;
+    boolean ours = world.kind(machine.index()) == NodeProgram.Kind.HEARTBEAT4J;
     if (ours && runs(address)) {
       world.trace(machine.name(), "SOMEBODY REMOVES " + text(address));
       endsAt.remove(address);

@@ -117,11 +117,11 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
     world.verifier().model().onDaemonStarted(machine, generation);
     this.program =
         switch (world.kind(machine.index())) {
-          case OURS -> new EngineProgram(engine(generation));
-          case C ->
+          case HEARTBEAT4J -> new EngineProgram(engine(generation));
+          case HEARTBEAT3 ->
               new Heartbeat3Node(
                   this, world.engineConfig(machine.index()), generation, world.seedOf(processId));
-          case PUPPET -> new PassiveProgram();
+          case PASSIVE -> new PassiveProgram();
         };
   }
 
@@ -207,10 +207,10 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
       return;
     }
     boolean timersFirst =
-        world.sabotage() == Sabotage.JUDGES_BEFORE_BACKLOG
+        world.sabotage() == Sabotage.TIMERS_FIRE_BEFORE_QUEUED_PACKETS
             || world.sabotage() == Sabotage.FENCE_ON_STALE_EVIDENCE;
     boolean hidesStall =
-        world.sabotage() == Sabotage.LATENESS_IS_NOT_NOTICED
+        world.sabotage() == Sabotage.SHORT_STALL_IS_NOT_DETECTED
             && world.now() - pausedAt < world.timing().deadtime().toNanos() / 2;
     while ((timersFirst || hidesStall) && !gone && machine.moment().hasReached(program.wakeAt())) {
       program.timePassed(program.wakeAt());
@@ -316,7 +316,7 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
   }
 
   private boolean isHeartbeat4j() {
-    return world.kind(machine.index()) == NodeProgram.Kind.OURS;
+    return world.kind(machine.index()) == NodeProgram.Kind.HEARTBEAT4J;
   }
 
   /** A retransmitted heartbeat keeps its number, because it may arrive before the original. */

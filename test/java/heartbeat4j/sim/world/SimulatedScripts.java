@@ -40,7 +40,7 @@ public final class SimulatedScripts {
   }
 
   /** How a service fails its application check while its status reports it running. */
-  public enum Sickness {
+  public enum ApplicationFault {
     UNTIL_STOPPED,
     /** A restart does not help. */
     ALWAYS,
@@ -76,7 +76,7 @@ public final class SimulatedScripts {
   private final Map<ResourceSlot, Integer> consecutiveTimeouts = new TreeMap<>();
   private final Map<Verb, Map<GroupName, Long>> failedAt = new EnumMap<>(Verb.class);
   private final TreeSet<ResourceSlot> crashing = new TreeSet<>();
-  private final Map<ResourceSlot, Sickness> sick = new TreeMap<>();
+  private final Map<ResourceSlot, ApplicationFault> applicationFaults = new TreeMap<>();
   private final Set<ResourceSlot> failedLastStart = new TreeSet<>();
   private final Set<ResourceSlot> unknownStatus = new TreeSet<>();
   private final Set<String> foundRunning = new TreeSet<>();
@@ -107,7 +107,7 @@ public final class SimulatedScripts {
   void powerCut() {
     killScripts();
     running.clear();
-    sick.values().removeIf(it -> it != Sickness.ALWAYS);
+    applicationFaults.values().removeIf(it -> it != ApplicationFault.ALWAYS);
   }
 
   /** Kills the scripts that the previous daemon left in progress; called at daemon start. */
@@ -229,19 +229,19 @@ public final class SimulatedScripts {
   }
 
   /** Like a crash, this uses up a restart of the service's monitor. */
-  public void sicken(ResourceSlot slot, Sickness sickness) {
-    if (runs(slot) || sickness == Sickness.ALWAYS) {
+  public void injectApplicationFault(ResourceSlot slot, ApplicationFault fault) {
+    if (runs(slot) || fault == ApplicationFault.ALWAYS) {
       world.trace(machine.name(), "%s IS SICK".formatted(slot.resource()));
-      sick.put(slot, sickness);
+      applicationFaults.put(slot, fault);
       crashCounts.merge(slot, 1, Integer::sum);
     }
   }
 
   /** Whether a running service of the line would fail the application check that it has. */
   public boolean failsApplicationCheck(Group line) {
-    return !sick.isEmpty()
+    return !applicationFaults.isEmpty()
         && slots(line.name()).stream()
-            .filter(it -> runs(it) && sick.containsKey(it))
+            .filter(it -> runs(it) && applicationFaults.containsKey(it))
             .anyMatch(it -> hasApplicationCheck(line, it.resource()));
   }
 
@@ -251,10 +251,10 @@ public final class SimulatedScripts {
         .isPresent();
   }
 
-  /** Whatever is started from now on stays alive, and no service is sick. */
+  /** Whatever is started from now on stays alive, and passes its application check. */
   public void stopCrashing() {
     crashing.clear();
-    sick.clear();
+    applicationFaults.clear();
   }
 
   /** Whether the service has crashed, which the daemon may not know yet. */
@@ -345,7 +345,7 @@ public final class SimulatedScripts {
             || injectedFailure.filter(InjectedFailure::notRun).isPresent();
     boolean hangs =
         hangsAtRandom
-            || (application && sick.get(slot) == Sickness.HANGS)
+            || (application && applicationFaults.get(slot) == ApplicationFault.HANGS)
             || injectedFailure.map(InjectedFailure::hangs).orElse(false);
     boolean killed = hangs || length > job.limit().toNanos();
     long launchEpoch = epoch;
@@ -480,7 +480,7 @@ public final class SimulatedScripts {
   }
 
   private ScriptResult endApplicationCheck(ResourceSlot slot, boolean killed) {
-    boolean passes = !killed && runs(slot) && !sick.containsKey(slot);
+    boolean passes = !killed && runs(slot) && !applicationFaults.containsKey(slot);
     String failure = killed ? "no answer" : runs(slot) ? "HTTP 503" : "connection refused";
     String text = passes ? "HTTP 200" : failure;
     world.trace(machine.name(), "request " + slot.resource() + " " + text);
@@ -607,11 +607,12 @@ public final class SimulatedScripts {
       if (on) {
         crashedAt.remove(slot);
       }
-      if (on && sick.containsKey(slot)) {
+      if (on && applicationFaults.containsKey(slot)) {
         crashCounts.merge(slot, 1, Integer::sum);
       }
       if (!on) {
-        sick.computeIfPresent(slot, (_, it) -> it == Sickness.ALWAYS ? it : null);
+        applicationFaults.computeIfPresent(
+            slot, (_, it) -> it == ApplicationFault.ALWAYS ? it : null);
         machine.leases().onRemoved(slot);
       }
       world.verifier().onResourceChanged(machine, slot, on);

@@ -172,8 +172,9 @@ public final class World {
                     ? new AddressLease.Fixed(1)
                     : lease)
             .flaps(sabotage == Sabotage.MOVES_ARE_NOT_COUNTED ? FlapLimit.OFF : flaps)
-            .tiebreaker(sabotage == Sabotage.TIEBREAKER_IS_NOT_ASKED ? Tiebreaker.NONE : tiebreaker)
-            .health(sabotage == Sabotage.POINTS_ARE_IGNORED ? HealthRules.NONE : checks.rules())
+            .tiebreaker(sabotage == Sabotage.TIEBREAKER_IS_SKIPPED ? Tiebreaker.NONE : tiebreaker)
+            .health(
+                sabotage == Sabotage.HEALTH_CHECKS_ARE_IGNORED ? HealthRules.NONE : checks.rules())
             .probesAddresses(probesAddresses)
             .moves(moves[index])
             .build();
@@ -258,14 +259,15 @@ public final class World {
 
   /** The defaults of ha.cf. */
   private AddressPolicy addressPolicy() {
-    boolean probes = probesAddresses && sabotage != Sabotage.ADDRESSES_ARE_TAKEN_UNASKED;
+    boolean probes = probesAddresses && sabotage != Sabotage.ADDRESS_PROBES_ARE_SKIPPED;
     Duration probe = Duration.ofMillis(Math.min(200, timing.deadtime().toMillis() * 2 / 5));
     return new AddressPolicy(Optional.of(probe).filter(_ -> probes), false, false);
   }
 
   /** Whether the machine's daemon adds, queries and removes the resource without a script. */
   public boolean isBuiltIn(Machine machine, Resource resource) {
-    return kind(machine.index()) == NodeProgram.Kind.OURS && resource.script().equals("IPaddr");
+    return kind(machine.index()) == NodeProgram.Kind.HEARTBEAT4J
+        && resource.script().equals("IPaddr");
   }
 
   /** Makes each daemon start pick this release or an earlier one at random. */
