@@ -269,7 +269,7 @@ public final class Pages {
       page.section("NAME");
       page.line(ManPage.escape(name) + " \\- " + ManPage.escape(brief));
       page.section("DESCRIPTION");
-      String text = Files.readString(MANUAL.resolve("compatibility-with-heartbeat-3.md"));
+      String text = Files.readString(MANUAL.resolve("specification/heartbeat-3.md"));
       MarkdownPage.write(text.split("\n## " + name + "\n")[1].split("\n## ")[0], page);
     };
   }

@@ -3,6 +3,7 @@ package heartbeat4j.config;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.GeneratedSection;
 import heartbeat4j.config.model.Directive;
 import heartbeat4j.config.model.HostFacts;
 import java.io.IOException;
@@ -21,26 +22,10 @@ class ManualTest {
   private static final Path PAGE = Path.of("src/site/markdown/ha.cf.md");
   private static final Pattern SNIPPET =
       Pattern.compile("\n```text (ha\\.cf|haresources|authkeys)\n(.*?)```\n", Pattern.DOTALL);
-  private static final String BEGIN = "<!-- Written by: mvn test -Dtest=ManualTest -Drewrite -->\n";
-  private static final String END = "<!-- End of what is written. -->\n";
 
   @Test
   void compatibilityListsAreUpToDate() throws IOException {
-    String page = Files.readString(PAGE);
-    int begin = page.indexOf(BEGIN) + BEGIN.length();
-    int end = page.indexOf(END);
-    assertTrue(begin >= BEGIN.length() && end >= begin, PAGE + " has lost its marks");
-
-    if (System.getProperty("rewrite") != null) {
-      Files.writeString(
-          PAGE, page.substring(0, begin) + compatibilityLists() + page.substring(end));
-      return;
-    }
-
-    assertEquals(
-        compatibilityLists(),
-        page.substring(begin, end),
-        PAGE + " is old; repair: mvn test -Dtest=ManualTest -Drewrite");
+    GeneratedSection.assertUpToDate(PAGE, getClass(), compatibilityLists());
   }
 
   @Test

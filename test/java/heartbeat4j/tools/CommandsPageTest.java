@@ -1,59 +1,123 @@
 package heartbeat4j.tools;
 
-import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.GeneratedSection;
 import heartbeat4j.tools.common.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
-import java.util.TreeSet;
+import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** Tests that the commands page lists every command, option and exit code. */
+/** Generates the manual's list of commands from their help, and tests that both are complete. */
 class CommandsPageTest {
   private static final Path PAGES = Path.of("src/site/markdown");
 
-  private static String page() throws IOException {
-    return Files.readString(PAGES.resolve("commands.md"));
-  }
+  /** An option or a command in a description. */
+  private static final Pattern LITERAL =
+      Pattern.compile("--[a-z-]+|\\bheartbeat -[a-z]|\\bha [a-z-]+");
 
   private static String heartbeat3Page() throws IOException {
-    return Files.readString(PAGES.resolve("compatibility-with-heartbeat-3.md"));
+    return Files.readString(PAGES.resolve("specification/heartbeat-3.md"));
   }
 
   @Test
-  void pageNamesEverySubCommandOfHaAndItsOptions() throws IOException {
-    String page = page();
-    TreeSet<String> missing = new TreeSet<>();
+  void pageIsUpToDate() throws IOException {
+    Map<String, CommandLine> commands = Ha.commandLine().getSubcommands();
+    StringBuilder text = new StringBuilder("\n");
 
-    for (CommandLine command : Ha.commandLine().getSubcommands().values()) {
-      String name = command.getCommandName();
-      Stream<String> options =
-          command.getCommandSpec().options().stream()
-              .filter(option -> !option.hidden())
-              .map(OptionSpec::longestName);
-      Stream.concat(Stream.of("## ha " + name), options)
-          .filter(text -> !page.contains(text))
-          .forEach(missing::add);
+    for (CommandGroup group : CommandGroup.ALL) {
+      text.append("## ").append(group.heading()).append("\n\n");
+      group.names().forEach(name -> text.append(section(commands.get(name).getCommandSpec())));
     }
+    text.append("## Run the daemon\n\n");
+    text.append(section(CommandSpecs.heartbeatCommand().getCommandSpec()));
 
-    assertEquals(List.of(), List.copyOf(missing));
+    GeneratedSection.assertUpToDate(PAGES.resolve("commands.md"), getClass(), text.toString());
+  }
+
+  private static String section(CommandSpec command) {
+    String subcommands =
+        command.subcommands().values().stream()
+            .map(it -> usage(it.getCommandSpec()))
+            .collect(Collectors.joining());
+    return "### "
+        + command.qualifiedName()
+        + "\n\n"
+        + usage(command)
+        + subcommands
+        + example(command);
+  }
+
+  /** The first example that has an argument, if there is one. */
+  private static String example(CommandSpec command) {
+    return CommandExamples.of(command).stream()
+        .map(CommandExamples.Example::command)
+        .filter(it -> !it.equals(command.qualifiedName()))
+        .findFirst()
+        .map(it -> "Example: `" + it + "`\n\n")
+        .orElse("");
+  }
+
+  private static String usage(CommandSpec command) {
+    String description =
+        Stream.of(command.usageMessage().description())
+            .map(line -> LITERAL.matcher(line.formatted()).replaceAll("`$0`"))
+            .collect(Collectors.joining(" "));
+    return synopsis(command).indent(4) + "\n" + description + "\n\n";
+  }
+
+  private static String synopsis(CommandSpec command) {
+    String[] custom = command.usageMessage().customSynopsis();
+    if (custom.length > 0) {
+      return Stream.of(custom).map(String::strip).collect(Collectors.joining("\n"));
+    }
+    // Long names explain themselves, and every command has --help and --version.
+    List<String> parts = new ArrayList<>(List.of(command.qualifiedName()));
+    command.options().stream()
+        .filter(it -> !it.hidden() && !it.usageHelp() && !it.versionHelp() && it.group() == null)
+        .map(CommandsPageTest::synopsis)
+        .sorted()
+        .forEach(parts::add);
+    command.argGroups().forEach(it -> parts.add(it.synopsis()));
+    command.positionalParameters().forEach(it -> parts.add(synopsis(it)));
+    if (!command.subcommands().isEmpty()) {
+      parts.add("[COMMAND]");
+    }
+    return String.join(" ", parts);
+  }
+
+  private static String synopsis(ArgSpec argument) {
+    String text = argument.paramLabel();
+    if (argument instanceof OptionSpec option) {
+      String name =
+          Stream.of(option.names())
+              .filter(it -> it.startsWith("--"))
+              .min(Comparator.comparing(String::length))
+              .orElseThrow();
+      text = option.arity().max() == 0 ? name : name + "=" + text;
+    }
+    return (argument.required() ? text : "[" + text + "]") + (argument.isMultiValue() ? "..." : "");
   }
 
   @Test
-  void sectionOfEveryCommandHasAnExample() throws IOException {
+  void sectionOfEveryHeartbeat3CommandHasAnExample() throws IOException {
     List<String> missing = new ArrayList<>();
 
-    for (String section : (page() + heartbeat3Page()).split("\n## ")) {
+    for (String section : heartbeat3Page().split("\n## ")) {
       String heading = section.lines().findFirst().orElseThrow();
       // The headings of other sections are capitalised.
       if (Character.isLowerCase(heading.charAt(0))) {
@@ -66,17 +130,6 @@ class CommandsPageTest {
     assertEquals(List.of(), missing);
   }
 
-  @Test
-  void everyNestedSubCommandHasAnExample() throws IOException {
-    for (CommandLine command : Ha.commandLine().getSubcommands().values()) {
-      for (CommandLine nested : command.getSubcommands().values()) {
-        String name = nested.getCommandSpec().qualifiedName();
-
-        assertTrue(hasExample(page(), name), name);
-      }
-    }
-  }
-
   /** An example follows a prompt, or names the program by its path in a configuration line. */
   private static boolean hasExample(String text, String command) {
     String example = "(?m)^( *[a-z]+# | {4}.*/)" + Pattern.quote(command) + "( |$)";
@@ -84,23 +137,8 @@ class CommandsPageTest {
   }
 
   @Test
-  void argumentsOfEveryHaExampleAreAccepted() throws IOException {
-    List<String> examples =
-        Pattern.compile("(?m)^ *[a-z]+# ha ([^<|\n]+)")
-            .matcher(page())
-            .results()
-            .map(match -> match.group(1))
-            .toList();
-
-    assertTrue(examples.size() >= Ha.commandLine().getSubcommands().size());
-    for (String example : examples) {
-      assertDoesNotThrow(() -> Ha.commandLine().parseArgs(example.split(" ")), example);
-    }
-  }
-
-  @Test
-  void pageNamesEveryExitCode() throws IOException {
-    String page = page();
+  void specificationNamesEveryExitCode() throws IOException {
+    String page = Files.readString(PAGES.resolve("specification/commands.md"));
 
     List<Integer> missing =
         Arrays.stream(ExitCode.values())

@@ -3,7 +3,6 @@ package heartbeat4j.tools;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.protocol.model.status.StatusProblem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -18,10 +18,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
-/** Checks the links and commands of the manual, and that the index links to every page. */
+/** Checks the links and commands of the manual, and that its indexes link to every page. */
 class PagesTest {
   private static final Path README = Path.of("README.md");
   private static final Path DIRECTORY = Path.of("src/site/markdown");
+  private static final Path SPECIFICATION = DIRECTORY.resolve("specification");
+  private static final String INDEX = "index.md";
   private static final Pattern LINK = Pattern.compile("]\\(([^)#\\s]*)#?([^)\\s]*)\\)");
 
   /** Matches an ha command in inline code or at the start of a line, possibly after a prompt. */
@@ -34,8 +36,9 @@ class PagesTest {
           "configuration-management.md",
           "stop-and-start-the-cluster.md",
           "back-up-and-undo.md",
-          "commands.md",
-          "compatibility-with-heartbeat-3.md",
+          "load-balancer.md",
+          "specification/status.md",
+          "specification/heartbeat-3.md",
           "change-the-configuration.md",
           "nodes-and-keys.md",
           "write-a-resource-script.md",
@@ -51,7 +54,10 @@ class PagesTest {
 
   /** Their blocks are a diagram and commands that would load a driver into the host's kernel. */
   private static final Set<String> NOT_RUNNABLE =
-      Set.of("architecture.md", "watchdog-and-self-fencing.md");
+      Set.of("developers/architecture.md", "watchdog-and-self-fencing.md");
+
+  private static final Map<String, String> NAMES_OF_LONG_TITLES =
+      Map.of("add-change-or-remove-a-service", "services");
 
   private static final Pattern BLOCK =
       Pattern.compile("^```(.*)\n((?s:.*?))^```$", Pattern.MULTILINE);
@@ -68,6 +74,10 @@ class PagesTest {
     }
   }
 
+  private static String nameOf(Path page) {
+    return DIRECTORY.relativize(page).toString();
+  }
+
   @Test
   void everyLinkTargetExists() throws IOException {
     List<String> dead = new ArrayList<>();
@@ -76,7 +86,7 @@ class PagesTest {
       Matcher link = LINK.matcher(Files.readString(page));
       while (link.find()) {
         if (!link.group(1).contains(":") && !isValidLink(page, link.group(1), link.group(2))) {
-          dead.add(page.getFileName() + ": " + link.group());
+          dead.add(nameOf(page) + ": " + link.group());
         }
       }
     }
@@ -108,7 +118,7 @@ class PagesTest {
       while (call.find()) {
         calls++;
         if (!isValidCommand(call.group(1).replaceFirst(" \\| .*", "").split("[\\s\\[\\]]+"))) {
-          wrong.add(page.getFileName() + ": ha " + call.group(1));
+          wrong.add(nameOf(page) + ": ha " + call.group(1));
         }
       }
     }
@@ -133,7 +143,7 @@ class PagesTest {
     List<String> untested = new ArrayList<>();
 
     for (Path page : pages()) {
-      String name = page.getFileName().toString();
+      String name = nameOf(page);
       Matcher block = BLOCK.matcher(Files.readString(page));
       while (!TESTED_PAGES.contains(name) && !NOT_RUNNABLE.contains(name) && block.find()) {
         String first = block.group(2).lines().findFirst().orElse("").strip();
@@ -150,35 +160,37 @@ class PagesTest {
   void everyPageIsNamedAfterItsTitle() throws IOException {
     for (Path page : pages()) {
       String name = page.getFileName().toString().replaceAll("\\.(md$)?", "");
+      String title = headings(page).getFirst().replaceFirst("^the-", "");
 
-      assertEquals(headings(page).getFirst().replaceFirst("^the-", ""), name);
+      assertEquals(NAMES_OF_LONG_TITLES.getOrDefault(title, title), name);
     }
   }
 
   @Test
-  void tableOfProblemCodesListsExactlyThoseOfTheProduct() throws IOException {
-    List<String> listed =
-        Files.readAllLines(DIRECTORY.resolve("problem-codes.md")).stream()
-            .filter(line -> line.startsWith("| `"))
-            .map(row -> row.split("`")[1])
+  void indexOfTheGuideLinksToEveryPageExceptThoseOfTheSpecification() throws IOException {
+    List<Path> pages =
+        pages().stream()
+            .filter(page -> !page.startsWith(SPECIFICATION) || page.endsWith(INDEX))
             .toList();
 
-    assertEquals(
-        Arrays.stream(StatusProblem.Code.values()).map(StatusProblem.Code::id).sorted().toList(),
-        listed);
+    assertIndexLinksTo(DIRECTORY, pages);
   }
 
   @Test
-  void indexLinksToEveryPage() throws IOException {
-    Path index = DIRECTORY.resolve("index.md");
-    String text = Files.readString(index);
+  void indexOfTheSpecificationLinksToEachOfItsPages() throws IOException {
+    List<Path> pages = pages().stream().filter(page -> page.startsWith(SPECIFICATION)).toList();
 
-    assertTrue(pages().size() > 1);
+    assertIndexLinksTo(SPECIFICATION, pages);
+  }
+
+  private static void assertIndexLinksTo(Path directory, List<Path> pages) throws IOException {
+    String index = Files.readString(directory.resolve(INDEX));
+
+    assertTrue(pages.size() > 1);
     List<String> missing =
-        pages().stream()
-            .filter(page -> !page.equals(index))
-            .map(page -> DIRECTORY.relativize(page).toString())
-            .filter(page -> !text.contains("(" + page + ")"))
+        pages.stream()
+            .map(page -> directory.relativize(page).toString())
+            .filter(page -> !page.equals(INDEX) && !index.contains("(" + page + ")"))
             .toList();
 
     assertEquals(List.of(), missing);

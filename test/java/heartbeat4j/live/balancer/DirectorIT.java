@@ -134,7 +134,7 @@ class DirectorIT {
   }
 
   private static void awaitOutputOfTheManual(LabHost alice) throws IOException {
-    ManualPage page = ManualPage.read(Path.of("src/site/markdown/commands.md"));
+    ManualPage page = ManualPage.read(Path.of("src/site/markdown/load-balancer.md"));
     String shown = ManualPage.maskTimes(page.blocks("console director"));
     Await.until(
         "ha director prints what the manual shows",

@@ -106,7 +106,7 @@ public class ManualIT {
     for (String page :
         List.of(
             "specification/configuration-changes",
-            "compatibility-with-heartbeat-3",
+            "specification/heartbeat-3",
             "services",
             "operations-and-maintenance",
             "stop-and-start-the-cluster",

@@ -80,15 +80,10 @@ class ManualOutputTest {
   private final GroupAges ages = new GroupAges();
 
   @Test
-  void referenceShowsAHealthyPair() throws IOException, NoPlanException {
+  void specificationShowsTheStatusOfAHealthyPair() throws IOException {
     startPair();
 
-    assertPageShows(
-        "commands.md",
-        "bob# ha status",
-        status(),
-        "bob# ha plan --kill alice",
-        plan(new Change.Kill(alice.name())));
+    assertPageShows("specification/status.md", "bob# ha status", status());
   }
 
   @Test

@@ -18,7 +18,7 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     description = {
       "Move a resource group to a node.",
-      "The group stays there until that node fails or shuts down, or until --until expires."
+      "The group stays there until that node fails or shuts down, or until --for expires."
           + " No permanent constraint is created."
     },
     exitCodeListHeading = "%nExit codes:%n",

@@ -131,7 +131,7 @@ public final class SettingCommands {
 
     @Option(
         names = "--off",
-        description = "End maintenance: probe the resources, then manage them again.")
+        description = "End maintenance: check what runs, then manage the groups again.")
     private boolean off;
 
     @Mixin private ExpiryOption expiry;

@@ -68,8 +68,14 @@ public record StatusProblem(
     SERVICE
   }
 
-  /** The kinds of problem. Monitoring rules depend on the names: add, but never rename. */
+  /**
+   * The kinds of problem. Monitoring rules depend on the names: add, but never rename.
+   *
+   * <p>The manual's table of problem codes is generated from each constant's summary, comment and
+   * next step, so the comments are written for operators.
+   */
   public enum Code {
+    /** It has sent no heartbeat for {@code deadtime}, or has shut down cleanly. */
     NODE_DEAD(
         SubjectType.NODE,
         "node %s is dead",
@@ -83,6 +89,9 @@ public record StatusProblem(
         SubjectType.NODE,
         "a heartbeat link to %s is dead",
         "check the cable, switch and firewall between this node and %s"),
+    /**
+     * The node is alive. Heartbeats that take longer than {@code deadtime} have the same effect.
+     */
     HEARTBEATS_LOST(
         SubjectType.NODE,
         "heartbeats to or from %s are lost",
@@ -92,30 +101,43 @@ public record StatusProblem(
         "a stop of %s would cause an outage, because other nodes have lost contact",
         "check the firewall and the links between the other nodes; until then, do not"
             + " stop or reboot %s"),
+    /**
+     * With fewer than half, it cannot take over. With none, it stops its groups when its peer shuts
+     * down.
+     */
     TIEBREAKER_UNREACHABLE(
         SubjectType.NODE,
         "node %s reaches too few tie-breakers",
         "check that %s can ping the tie-breakers; until then, do not stop or reboot its peer"),
+    /** Critical. The node runs nothing. */
     NO_QUORUM(
         SubjectType.NODE,
         "node %s has no quorum",
         "start or reconnect nodes until more than half are in contact"),
+    /** During maintenance, a pair postpones the fencing. */
     FENCING_PENDING(
         SubjectType.NODE,
         "node %s is being fenced",
         "wait, or if %s is definitely off, run\nha fence-confirm %s"),
+    /** Critical. Fencing is retried, and the node's groups wait. */
     FENCING_FAILED(
         SubjectType.NODE,
         "fencing of %s has failed",
         "repair the device, or power %s off and run\nha fence-confirm %s"),
+    /** Critical. The node has not been fenced, or its votes have not expired. */
     TAKEOVER_PENDING(
         SubjectType.NODE,
         "the groups of dead node %s have not been taken over",
         "run\nha explain to see what the takeover waits for"),
+    /**
+     * Its latest test or use has failed. Critical if the agent would confirm without cutting the
+     * node off.
+     */
     FENCE_DEVICE_FAILED(
         SubjectType.NODE,
         "a fence device of %s is not operational",
         "check the device and its credentials; test it with\nha fence --dry-run"),
+    /** The device is missing, busy or unsuitable, or has failed. */
     WATCHDOG_FAILED(
         SubjectType.NODE,
         "the watchdog of %s needs attention",
@@ -124,6 +146,7 @@ public record StatusProblem(
         SubjectType.NODE,
         "a respawned program on %s keeps failing",
         "find the cause in the log of %s, fix it and restart heartbeat"),
+    /** It lacks a script, unit or capability that a group needs. */
     TAKEOVER_AT_RISK(
         SubjectType.NODE,
         "a takeover by %s could fail",
@@ -132,10 +155,12 @@ public record StatusProblem(
         SubjectType.NODE,
         "the metrics listener of %s cannot use its address",
         "free the port, or change metrics in ha.cf and reload"),
+    /** The next start would fail, or a reload was refused. */
     CONFIGURATION_INVALID(
         SubjectType.NODE,
         "the configuration files of %s cannot be loaded",
         "run\nha check as root on %s, correct the files and run ha reload"),
+    /** With less than 32 KiB free, the next start would fail. */
     STATE_UNWRITABLE(
         SubjectType.NODE,
         "the state directory of %s is full or not writable",
@@ -144,19 +169,26 @@ public record StatusProblem(
         SubjectType.NODE,
         "%s cannot run scripts",
         "on %s, free processes, file descriptors, memory or space in /run"),
+    /**
+     * A {@code track_...} check cannot run, or a monitor gets only a redirect to an HTTPS site that
+     * it cannot test.
+     */
     CHECK_INCONCLUSIVE(
         SubjectType.NODE,
         "a health check on %s would not notice a failure",
         "repair the check on %s, or correct its line in ha.cf and run\nha apply"),
+    /** Its file system should be stopped. {@code ha status} there names the holder. */
     DEVICE_IN_USE(
         SubjectType.NODE,
         "the kernel of %s has not released a disk",
         "on %s, end what holds the device"),
+    /** The settings are those of {@code members_differ}. */
     MEMBERS_NOT_LOADED(
         SubjectType.NODE,
         "%s would start with other cluster settings than it has loaded",
         "on %s, complete the change with\nha node or ha apply, or undo the edit; until"
             + " then, a reboot may prevent all starts"),
+    /** Its peers may reject it after a reboot. */
     KEYS_NOT_LOADED(
         SubjectType.NODE,
         "%s would start with other keys than it has loaded",
@@ -165,6 +197,10 @@ public record StatusProblem(
     KEY_ROTATION_UNFINISHED(SubjectType.NODE, "%s still accepts the old key", "run\nha key rotate"),
     SETTINGS_IGNORED(
         SubjectType.NODE, "node %s ignores maintenance, standby and disabled groups", "upgrade %s"),
+    /**
+     * These are the members, the witnesses, {@code quorum}, and whether there is a fence device or
+     * {@code self_fence}.
+     */
     MEMBERS_DIFFER(
         SubjectType.NODE,
         "no group starts, because %s has other cluster settings",
@@ -177,6 +213,11 @@ public record StatusProblem(
         SubjectType.NODE,
         "a group may run twice, because the removed node %s has not reported a stop",
         "power %s off, then on this node run\nha fence-confirm %s"),
+    /**
+     * With a fence device, it is fenced if ha.cf still lists it. Without fencing or self-fencing,
+     * the wait ends after the vote timeout, or after {@code initdead} if this daemon has had no
+     * heartbeat from it.
+     */
     NODE_UNACCOUNTED(
         SubjectType.NODE,
         "no group starts, because %s may run groups under other cluster settings",
@@ -186,6 +227,10 @@ public record StatusProblem(
         "no group starts, because the ha.cf of %s does not list this node",
         "start %s with this node in its ha.cf, or disable heartbeat here; if that node"
             + " is gone for good, see\nha accept-members --help"),
+    /**
+     * The change needs a majority of the old and of the new members or, without quorum, every node
+     * that remains.
+     */
     MEMBER_CHANGE_PENDING(
         SubjectType.NODE,
         "no group starts, because too few nodes have the new cluster settings of %s",
@@ -215,27 +260,37 @@ public record StatusProblem(
         "start heartbeat on %s, or power it off and run\nha fence-confirm %s"),
     ALL_GROUPS_DISABLED(
         SubjectType.NODE, "all groups are disabled", "to start a group, run\nha enable GROUP"),
+    /**
+     * That host is probably a member that has never sent a heartbeat. Critical if no other node
+     * runs the group.
+     */
     ADDRESS_IN_USE(
         SubjectType.GROUP,
         "group %s waits for an address that another host uses",
         "if that host still runs keepalived, stop keepalived there, and the"
             + " group starts here; otherwise check the heartbeat links and the"
             + " firewall"),
+    /** Critical if no other node runs it. */
     GROUP_FAILED(
         SubjectType.GROUP, "group %s has failed to start", "fix the cause, then run\nha clear %s"),
+    /** Critical. No other node may start it. The daemon notices a manual stop within a minute. */
     GROUP_BLOCKED(
         SubjectType.GROUP,
         "group %s could not be stopped",
         "on that node, stop the resource that\nha explain %s names"),
+    /** Critical. */
     GROUP_NOT_RUNNING(SubjectType.GROUP, "group %s runs nowhere", "run\nha explain %s"),
+    /** Critical. */
     GROUP_MULTIPLE_OWNERS(
         SubjectType.GROUP,
         "group %s runs on several nodes",
         "stop heartbeat on all but one of them, then check the data"),
+    /** Critical on its own node while the group stays there with no restart left. */
     MONITOR_FAILED(
         SubjectType.GROUP,
         "a monitor of group %s has failed",
         "fix the cause, then run\nha clear %s"),
+    /** Its {@code status} gives no result, or its monitor's URL or command cannot run. */
     RESOURCE_UNKNOWN(
         SubjectType.GROUP,
         "the state of a resource of group %s is unknown",
@@ -244,14 +299,20 @@ public record StatusProblem(
         SubjectType.GROUP,
         "a notify command failed for group %s",
         "fix the command; it runs again at the group's next change"),
+    /** It is a {@code track_...} check or a built-in check of this node. */
     CHECK_FAILING(
         SubjectType.CHECK,
         "check %s is failing",
         "repair what it tests;\nha status --verbose shows its effect"),
+    /**
+     * Critical if another host also answers for it, if it is missing, or if its lease cannot be
+     * renewed. Otherwise its announcement was not confirmed.
+     */
     ADDRESS_FAILED(
         SubjectType.ADDRESS,
         "address %s needs attention",
         "check its interface, and whether another host uses %s"),
+    /** Critical. */
     SERVICE_WITHOUT_SERVER(
         SubjectType.SERVICE,
         "service %s has no server",
@@ -262,10 +323,12 @@ public record StatusProblem(
         SubjectType.NODE,
         "the cluster differs from what heartbeat4j would do, as observed on %s",
         "run\nha explain --observe before you migrate"),
+    /** Critical. Some of its resources have not run for 30 s. */
     GROUP_INCOMPLETE(
         SubjectType.GROUP,
         "group %s is not running completely",
         "on the node that has it, run\nha explain %s"),
+    /** The stop has taken more than 30 s. */
     GROUP_NOT_STOPPED(
         SubjectType.GROUP,
         "group %s is disabled, but has not stopped",
@@ -275,38 +338,62 @@ public record StatusProblem(
         "group %s is in maintenance",
         "when the work is done, run\nha maintenance --off %s, or omit the group if the"
             + " whole cluster is in maintenance"),
+    /** Critical. The cluster does not stop it. Disable it at boot too. */
     STRAY_RESOURCE(
         SubjectType.GROUP,
         "a resource of group %s runs outside the cluster's control",
         "stop that copy manually, then check the data; to find it, on its node run\nha status"),
+    /**
+     * After a failed start, the warning stays until a start succeeds there or that daemon restarts.
+     */
     STANDBY_FAILED(
         SubjectType.GROUP,
         "group %s has failed on a node that should be able to take it over",
         "fix the cause on that node, then run\nha clear %s"),
+    /** Until it has one, it is not monitored or restarted. */
     GROUP_UNOWNED(
         SubjectType.GROUP,
         "group %s runs, but has no owner yet",
         "start no second copy; to see what the cluster waits for, run\nha explain %s"),
+    /**
+     * A peer has been silent for 30 s beyond {@code deadtime} without being declared dead, or no
+     * heartbeat has reported the group since an outage, a maintenance or an absence of over 30 s
+     * ended.
+     */
     GROUP_UNCONFIRMED(
         SubjectType.GROUP,
         "group %s is not confirmed to run",
         "check that the daemon runs on every node, then run\nha explain %s"),
+    /**
+     * Every other node is in standby, unhealthy or outdated, or lacks a script, its watchdog or its
+     * tie-breakers.
+     */
     NO_STANDBY(
         SubjectType.GROUP,
         "no node is ready to take over group %s",
         "bring another node online, or fix what its own status reports"),
+    /**
+     * The nodes compare haresources, the cluster-wide directives, and the health checks except for
+     * their commands and URLs.
+     */
     CONFIGURATION_DIFFERS(
         SubjectType.NODE,
         "the configuration of %s differs",
         "on this node (or on %s, to keep a manual edit there), run\nha apply"),
+    /**
+     * It has missed an applied change, so it gets no failback and no group that the change has
+     * redefined.
+     */
     NODE_OUTDATED(
         SubjectType.NODE,
         "node %s is outdated",
         "to give %s the newest files, run on any node\nha apply"),
+    /** A change of haresources has not finished after 30 s. */
     RELOAD_INCOMPLETE(
         SubjectType.NODE,
         "the resources on %s do not match its haresources",
         "reload all nodes, or find the resource that does not start or stop with\nha explain"),
+    /** Critical if that problem is critical. */
     PEER_PROBLEM(SubjectType.NODE, "node %s reports a problem of its own", "run\nha status on %s");
 
     private final SubjectType subjectType;
