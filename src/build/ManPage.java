@@ -1,3 +1,4 @@
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -7,6 +8,7 @@ import java.util.stream.Collectors;
  */
 final class ManPage {
   private final StringBuilder roff = new StringBuilder();
+  private final List<String> notes = new ArrayList<>();
 
   ManPage(String title, int section, String date, String version) {
     // The first line makes man(1) run tbl.
@@ -105,6 +107,29 @@ final class ManPage {
           "%s", row.stream().map(cell -> "T{\n" + cell + "\nT}").collect(Collectors.joining("\t")));
     }
     macro(".TE");
+  }
+
+  /** Returns the mark, such as [1], under which {@link #listNotes} will list the link target. */
+  String note(String target) {
+    if (!notes.contains(target)) {
+      notes.add(target);
+    }
+    return "[" + (notes.indexOf(target) + 1) + "]";
+  }
+
+  /**
+   * Adds a section with the link targets, which are relative to the directory, if there are any.
+   */
+  void listNotes(String directory) {
+    if (notes.isEmpty()) {
+      return;
+    }
+    section("NOTES");
+    line("The numbers in brackets refer to these pages in " + italic(directory) + ":");
+    for (String target : notes) {
+      macro(".IP %s 5", note(target));
+      line(escape(target));
+    }
   }
 
   @Override

@@ -1,3 +1,4 @@
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.commonmark.ext.gfm.tables.TableBlock;
@@ -13,6 +14,7 @@ import org.commonmark.node.FencedCodeBlock;
 import org.commonmark.node.HardLineBreak;
 import org.commonmark.node.Heading;
 import org.commonmark.node.IndentedCodeBlock;
+import org.commonmark.node.Link;
 import org.commonmark.node.ListItem;
 import org.commonmark.node.Node;
 import org.commonmark.node.OrderedList;
@@ -22,19 +24,22 @@ import org.commonmark.node.StrongEmphasis;
 import org.commonmark.node.Text;
 import org.commonmark.parser.Parser;
 
-/** Converts a Markdown page of the manual to man(7) format. Links are reduced to their text. */
+/** Converts a Markdown page of the manual to man(7) format. A link becomes a numbered note. */
 final class MarkdownPage extends AbstractVisitor {
   private static final Parser PARSER =
       Parser.builder().extensions(List.of(TablesExtension.create())).build();
 
+  private final Path source;
   private final ManPage page;
 
-  private MarkdownPage(ManPage page) {
+  private MarkdownPage(Path source, ManPage page) {
+    this.source = source;
     this.page = page;
   }
 
-  static void write(String markdown, ManPage page) {
-    PARSER.parse(markdown).accept(new MarkdownPage(page));
+  /** Converts text of the source file, whose path is relative to the manual's directory. */
+  static void write(Path source, String markdown, ManPage page) {
+    PARSER.parse(markdown).accept(new MarkdownPage(source, page));
   }
 
   @Override
@@ -90,17 +95,17 @@ final class MarkdownPage extends AbstractVisitor {
     }
     List<List<String>> rows = new ArrayList<>();
     rowsOf(block, rows);
-    List<String> head = rows.getFirst();
-    if (head.size() == 2) {
-      rows.stream().skip(1).forEach(row -> page.tagged(row.get(0), List.of(row.get(1))));
+    // A heading can be the question that its column answers, so a list begins with it too.
+    rows.set(0, rows.getFirst().stream().map(cell -> "\\fI" + cell + "\\fR").toList());
+    if (rows.getFirst().size() == 2) {
+      rows.forEach(row -> page.tagged(row.get(0), List.of(row.get(1))));
     } else {
-      rows.set(0, head.stream().map(cell -> "\\fB" + cell + "\\fR").toList());
       page.table(rows);
     }
     page.paragraph("");
   }
 
-  private static void rowsOf(Node parent, List<List<String>> rows) {
+  private void rowsOf(Node parent, List<List<String>> rows) {
     for (Node node = parent.getFirstChild(); node != null; node = node.getNext()) {
       if (node instanceof TableRow) {
         List<String> cells = new ArrayList<>();
@@ -114,11 +119,11 @@ final class MarkdownPage extends AbstractVisitor {
     }
   }
 
-  private static String plain(Node parent) {
+  private String plain(Node parent) {
     return inline(parent).replaceAll("\\\\f[BIR]", "").replace("\\-", "-").replace("\\(aq", "'");
   }
 
-  private static String inline(Node parent) {
+  private String inline(Node parent) {
     StringBuilder text = new StringBuilder();
     for (Node node = parent.getFirstChild(); node != null; node = node.getNext()) {
       text.append(
@@ -127,11 +132,25 @@ final class MarkdownPage extends AbstractVisitor {
             case Code code -> ManPage.bold(code.getLiteral());
             case Emphasis _ -> "\\fI" + inline(node) + "\\fR";
             case StrongEmphasis _ -> "\\fB" + inline(node) + "\\fR";
+            case Link link -> inline(link) + page.note(targetOf(link));
             case SoftLineBreak _ -> " ";
             case HardLineBreak _ -> " ";
             default -> inline(node);
           });
     }
     return text.toString();
+  }
+
+  /** Returns a URL, or a path relative to the manual's directory. */
+  private String targetOf(Link link) {
+    String destination = link.getDestination();
+    if (destination.contains(":")) {
+      return destination;
+    }
+    if (destination.startsWith("#")) {
+      return source + destination;
+    }
+    Path target = source.resolveSibling(destination).normalize();
+    return target + (target.startsWith("developers") ? " (only in the source tree)" : "");
   }
 }

@@ -34,6 +34,8 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 public final class Pages {
   private static final Path MANUAL = Path.of("src/site/markdown");
 
+  private static final String INSTALLED_MANUAL = "/usr/share/doc/heartbeat4j/" + MANUAL;
+
   private static final Map<String, String> FILES =
       Map.of(
           "ha.cf", "configuration of a high availability cluster",
@@ -85,20 +87,14 @@ public final class Pages {
       complete(name, command);
     }
     for (String file : FILES.keySet()) {
-      write(file, 5, manualPage(file, FILES.get(file), file));
+      write(file, 5, filePage(file, FILES.get(file)));
     }
     write("cl_respawn", 1, heartbeatCommand("cl_respawn", "restart a program whenever it exits"));
     write(
         "ha_propagate",
         8,
         heartbeatCommand("ha_propagate", "copy ha.cf and authkeys to the other nodes"));
-    write(
-        "ha-guarantees",
-        7,
-        manualPage(
-            "ha-guarantees",
-            "when a resource can run twice, and how soon it fails over",
-            "guarantees"));
+    write("ha-guarantees", 7, Pages::guarantees);
   }
 
   private interface Content {
@@ -108,10 +104,11 @@ public final class Pages {
   private void write(String name, int section, Content content) throws IOException {
     ManPage page = new ManPage(name, section, date, version);
     content.write(page);
+    page.listNotes(INSTALLED_MANUAL);
     page.section("SEE ALSO");
     String self = name + "(" + section + ")";
     page.line(
-        Stream.concat(SEE_ALSO.stream(), Stream.of("/usr/share/doc/heartbeat4j"))
+        Stream.concat(SEE_ALSO.stream(), Stream.of(INSTALLED_MANUAL + "/index.md"))
             .filter(other -> !other.equals(self))
             .map(Pages::reference)
             .collect(Collectors.joining(", ")));
@@ -248,29 +245,47 @@ public final class Pages {
     }
   }
 
-  private static Content manualPage(String name, String brief, String source) {
+  private static void beginDescription(String name, String brief, ManPage page) {
+    page.section("NAME");
+    page.line(ManPage.escape(name) + " \\- " + ManPage.escape(brief));
+    page.section("DESCRIPTION");
+  }
+
+  private static String read(Path source) throws IOException {
+    return Files.readString(MANUAL.resolve(source));
+  }
+
+  private static Content filePage(String name, String brief) {
     return page -> {
-      page.section("NAME");
-      page.line(ManPage.escape(name) + " \\- " + ManPage.escape(brief));
-      page.section("DESCRIPTION");
-      String text = Files.readString(MANUAL.resolve(source + ".md"));
-      String[] parts = text.split("<!-- (Written by|End of what is written).*-->");
-      MarkdownPage.write(parts[0], page);
+      beginDescription(name, brief, page);
+      Path source = Path.of(name + ".md");
+      String[] parts = read(source).split("<!-- (Written by|End of what is written).*-->");
+      MarkdownPage.write(source, parts[0], page);
       if (parts.length > 1) {
         Directive.all().forEach(directive -> directive(directive, page));
-        MarkdownPage.write(parts[2], page);
+        MarkdownPage.write(source, parts[2], page);
       }
     };
+  }
+
+  /** The guide's summary, followed by the exact promises. */
+  private static void guarantees(ManPage page) throws IOException {
+    beginDescription(
+        "ha-guarantees", "when a resource can run twice, and how soon it fails over", page);
+    Path summary = Path.of("guarantees.md");
+    MarkdownPage.write(summary, read(summary), page);
+    page.section("SPECIFICATION");
+    Path specification = Path.of("specification/guarantees.md");
+    MarkdownPage.write(specification, read(specification), page);
   }
 
   /** The page of a command that is a script, from its section of the manual. */
   private static Content heartbeatCommand(String name, String brief) {
     return page -> {
-      page.section("NAME");
-      page.line(ManPage.escape(name) + " \\- " + ManPage.escape(brief));
-      page.section("DESCRIPTION");
-      String text = Files.readString(MANUAL.resolve("specification/heartbeat-3.md"));
-      MarkdownPage.write(text.split("\n## " + name + "\n")[1].split("\n## ")[0], page);
+      beginDescription(name, brief, page);
+      Path source = Path.of("specification/heartbeat-3.md");
+      String section = read(source).split("\n## " + name + "\n")[1].split("\n## ")[0];
+      MarkdownPage.write(source, section, page);
     };
   }
 

@@ -117,6 +117,7 @@
         <include>README.md</include>
         <include>LICENSE</include>
         <include>src/site/markdown/*.*</include>
+        <include>src/site/markdown/specification/*.*</include>
         <include>src/site/resources/*.png</include>
       </includes>
     </fileSet>

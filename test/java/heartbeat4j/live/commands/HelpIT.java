@@ -14,11 +14,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Every installed command has a usage text and a man page. */
 class HelpIT {
+  private static final Path MAN = Program.HOME.toAbsolutePath().resolve("share/man");
+
   private static List<Path> programs(String directory) throws IOException {
     try (Stream<Path> files = Files.list(Program.HOME.toAbsolutePath().resolve(directory))) {
       return files.filter(Files::isRegularFile).filter(Files::isExecutable).sorted().toList();
@@ -78,11 +81,7 @@ class HelpIT {
 
   @Test
   void everyCommandAndFileHasAPageThatManShowsWithoutAWarning() throws IOException {
-    Path directory = Program.HOME.toAbsolutePath().resolve("share/man");
-    List<Path> pages;
-    try (Stream<Path> files = Files.walk(directory)) {
-      pages = files.filter(Files::isRegularFile).sorted().toList();
-    }
+    List<Path> pages = manPages();
     String names = pages.toString();
     for (Path command : programs("bin")) {
       assertTrue(names.contains("/" + command.getFileName() + "."), command + ": " + names);
@@ -104,5 +103,40 @@ class HelpIT {
       Shell.Output output = Shell.run(List.of("sh", "-c", show, page.toString()));
       assertEquals("", output.mustSucceed().text(), page.toString());
     }
+  }
+
+  @Test
+  void tableOfGuaranteesSaysWhatNeverHappens() {
+    String page = source(MAN.resolve("man7/ha-guarantees.7.gz"));
+
+    String safety = page.substring(page.indexOf(".SH \"Safety\""));
+
+    assertTrue(safety.substring(0, safety.indexOf("Never")).contains("two nodes"), safety);
+  }
+
+  @Test
+  void linksOfManPagesLeadToInstalledPagesOfTheManual() throws IOException {
+    Path manual = Program.HOME.resolve("share/doc/src/site/markdown");
+    Pattern note = Pattern.compile("(?m)^\\.IP \\[\\d+] .*\n([^:\\s#]+)(#\\S+)?$");
+
+    List<String> targets =
+        manPages().stream()
+            .flatMap(page -> note.matcher(source(page)).results())
+            .map(match -> match.group(1).replace("\\-", "-"))
+            .toList();
+
+    assertTrue(targets.contains("specification/guarantees.md"), targets.toString());
+    assertEquals(
+        List.of(), targets.stream().filter(it -> !Files.exists(manual.resolve(it))).toList());
+  }
+
+  private static List<Path> manPages() throws IOException {
+    try (Stream<Path> files = Files.walk(MAN)) {
+      return files.filter(Files::isRegularFile).sorted().toList();
+    }
+  }
+
+  private static String source(Path page) {
+    return Shell.run(List.of("zcat", page.toString())).mustSucceed().text();
   }
 }
