@@ -33,24 +33,23 @@ class PagesTest {
   /** The page "Testing" names the tests that check the blocks of these pages. */
   private static final Set<String> TESTED_PAGES =
       Set.of(
-          "configuration-management.md",
-          "stop-and-start-the-cluster.md",
-          "back-up-and-undo.md",
-          "load-balancer.md",
-          "specification/status.md",
-          "specification/heartbeat-3.md",
           "change-the-configuration.md",
-          "nodes-and-keys.md",
-          "write-a-resource-script.md",
-          "monitoring.md",
-          "operations-and-maintenance.md",
-          "troubleshooting.md",
-          "install.md",
-          "tutorial.md",
-          "migrate-from-heartbeat-3.md",
           "fencing.md",
+          "install.md",
+          "load-balancer.md",
+          "migrate-from-heartbeat-3.md",
+          "monitoring.md",
           "nfs-on-lvm.md",
-          "postgresql-on-drbd.md");
+          "nodes-and-keys.md",
+          "operations-and-maintenance.md",
+          "postgresql-on-drbd.md",
+          "services.md",
+          "specification/configuration-changes.md",
+          "specification/heartbeat-3.md",
+          "specification/status.md",
+          "stop-and-start-the-cluster.md",
+          "troubleshooting.md",
+          "tutorial.md");
 
   /** Their blocks are a diagram and commands that would load a driver into the host's kernel. */
   private static final Set<String> NOT_RUNNABLE =
