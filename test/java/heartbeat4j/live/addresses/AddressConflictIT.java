@@ -59,7 +59,7 @@ class AddressConflictIT {
 
   @Test
   void aConflictingAddressIsRefusedUnlessConfiguredOtherwise() {
-    try (Cluster cluster = cluster(Pair.JJ, Cluster.FLOATING)) {
+    try (Cluster cluster = cluster(Pair.BOTH_HEARTBEAT4J, Cluster.FLOATING)) {
       for (LabHost host : cluster.lab.hosts()) {
         String groups = host.read("ha.d/haresources") + "primary " + V6_RESOURCE + " Svc::q\n";
         host.write("ha.d/haresources", "rw-r--r--", groups);
@@ -140,7 +140,8 @@ class AddressConflictIT {
 
   @Test
   void duplicateAddressDetectionOfTheKernelCountsAsAConflict() {
-    try (Cluster cluster = cluster(Pair.JJ, V6, "address_conflict refuse", "address_probe off")) {
+    try (Cluster cluster =
+        cluster(Pair.BOTH_HEARTBEAT4J, V6, "address_conflict refuse", "address_probe off")) {
       for (LabHost host : cluster.lab.hosts()) {
         host.write("ha.d/resource.d/IPv6addr", "rwxr-xr-x", DAD_SCRIPT);
       }
@@ -169,7 +170,7 @@ class AddressConflictIT {
   @Test
   void aDeadHeartbeat3ThatStillAnswersIsWaitedForAndThenOverridden() {
     RowCluster.run(
-        () -> RowCluster.build(Pair.CJ, "off"),
+        () -> RowCluster.build(Pair.HEARTBEAT3_PRIMARY, "off"),
         rows -> {
           rows.writeResources(Cluster.RESOURCES);
           rows.start();
@@ -209,7 +210,7 @@ class AddressConflictIT {
   @ParameterizedTest
   @ValueSource(strings = {"eth0", "eth1"})
   void aLiveHeartbeat3IsRecognizedAsAMember(String link) {
-    try (Cluster cluster = Cluster.build(Pair.JC, "off", 2)) {
+    try (Cluster cluster = Cluster.build(Pair.HEARTBEAT4J_PRIMARY, "off", 2)) {
       for (LabHost host : cluster.lab.hosts()) {
         String config = host.read("ha.d/ha.cf").replace("bcast eth0 eth1", "bcast " + link);
         host.write("ha.d/ha.cf", "rw-r--r--", config);
@@ -233,7 +234,7 @@ class AddressConflictIT {
   /** A mixed lab uses Heartbeat 3's scripts, whose addresses the daemon does not restore. */
   private static void installBundledScripts(LabHost host) {
     for (String script : List.of("IPaddr", "IPaddr2", "address-functions.sh")) {
-      Path file = Program.JAVA.etc().resolve("resource.d").resolve(script);
+      Path file = Program.HEARTBEAT4J.etc().resolve("resource.d").resolve(script);
       try {
         host.write("ha.d/resource.d/" + script, "rwxr-xr-x", Files.readString(file));
       } catch (IOException e) {
@@ -244,7 +245,7 @@ class AddressConflictIT {
 
   @Test
   void theWaitEndsWhenADeadMemberReleasesTheAddress() {
-    try (Cluster cluster = cluster(Pair.JJ, Cluster.FLOATING)) {
+    try (Cluster cluster = cluster(Pair.BOTH_HEARTBEAT4J, Cluster.FLOATING)) {
       cluster.startAndAwaitGroups();
       killAndLeaveTheAddress(cluster.primary);
       cluster.lab.await("secondary waits", () -> log(cluster.secondary).contains(WAITED));
@@ -263,7 +264,8 @@ class AddressConflictIT {
 
   @Test
   void theWaitIsAbandonedWhenTheOwnersHeartbeatsResume() {
-    try (Cluster cluster = Cluster.build(Pair.JJ, "off", 2, "initdead 120", "address_lease 60")) {
+    try (Cluster cluster =
+        Cluster.build(Pair.BOTH_HEARTBEAT4J, "off", 2, "initdead 120", "address_lease 60")) {
       for (LabHost host : cluster.lab.hosts()) {
         host.write("ha.d/ha.cf", "rw-r--r--", host.read("ha.d/ha.cf").replace("eth0 eth1", "eth1"));
       }

@@ -3,9 +3,10 @@ package heartbeat4j.live.addresses;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.live.lab.CLog;
+import heartbeat4j.live.lab.AcceptanceRow;
 import heartbeat4j.live.lab.ClientProbe;
 import heartbeat4j.live.lab.Cluster;
+import heartbeat4j.live.lab.Heartbeat3Log;
 import heartbeat4j.live.lab.LabHost;
 import heartbeat4j.live.lab.LabTest;
 import heartbeat4j.live.lab.Pair;
@@ -52,8 +53,8 @@ class AddressIT {
     assertEquals(List.of("primary", "secondary", "primary"), probe.owners());
     awaitLoggedStart(rows, rows.primary);
     assertServiceFollowsAddress(rows);
-    CLog.assertClean(rows.lab);
-    rows.record(31, "ok");
+    Heartbeat3Log.assertClean(rows.lab);
+    rows.recordPass(AcceptanceRow.ADDRESS_MOVES);
   }
 
   /** Whether secondary has broadcast a gratuitous ARP for the virtual IP. */

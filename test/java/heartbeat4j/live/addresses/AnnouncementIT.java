@@ -31,7 +31,7 @@ class AnnouncementIT {
   static void startCluster() {
     cluster =
         Cluster.build(
-            Pair.JJ,
+            Pair.BOTH_HEARTBEAT4J,
             "off",
             1,
             "ping 198.51.100.254",

@@ -30,7 +30,7 @@ class DependentRoutesIT {
 
   @Test
   void routesSurviveAChangedAndAnExpiredAddress() {
-    try (Cluster cluster = Cluster.build(Pair.JJ, "off", 1)) {
+    try (Cluster cluster = Cluster.build(Pair.BOTH_HEARTBEAT4J, "off", 1)) {
       Lab lab = cluster.lab;
       LabHost primary = cluster.primary;
       for (LabHost host : lab.hosts()) {

@@ -26,7 +26,7 @@ class DualStackIT {
   void build() {
     // The monitor must not try to repair the address that the group runs without.
     String monitor = "monitor IPv6addr::" + V6 + "/64/eth0 interval=1";
-    cluster = Cluster.build(Pair.JJ, "off", 1, "dual_stack any", monitor);
+    cluster = Cluster.build(Pair.BOTH_HEARTBEAT4J, "off", 1, "dual_stack any", monitor);
     cluster.lab.client().run("sysctl", "-w", "net.ipv6.conf.br0.dad_transmits=0");
     for (LabHost host : cluster.lab.hosts()) {
       host.addIpv6();

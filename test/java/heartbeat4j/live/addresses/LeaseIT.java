@@ -21,7 +21,7 @@ class LeaseIT {
 
   @BeforeEach
   void start() {
-    cluster = Cluster.running(Pair.JJ, "off");
+    cluster = Cluster.running(Pair.BOTH_HEARTBEAT4J, "off");
   }
 
   @AfterEach

@@ -19,7 +19,7 @@ class LostAddressesIT {
   private static final String UNICAST = "ucast eth0 198.51.100.5\nucast eth0 198.51.100.6";
 
   private static Cluster cluster(String links, String more) {
-    Cluster cluster = Cluster.build(Pair.JJ, "off", 1);
+    Cluster cluster = Cluster.build(Pair.BOTH_HEARTBEAT4J, "off", 1);
     for (LabHost host : cluster.lab.hosts()) {
       String config = host.read("ha.d/ha.cf").replace("bcast eth0", links) + more;
       host.write("ha.d/ha.cf", "rw-r--r--", config);
@@ -121,7 +121,7 @@ class LostAddressesIT {
   /** The kernel takes the IPv6 addresses of an interface away when it is set down. */
   @Test
   void anInterfaceThatWasSetDownStaysDown() {
-    try (Cluster cluster = Cluster.build(Pair.JJ, "off", 2)) {
+    try (Cluster cluster = Cluster.build(Pair.BOTH_HEARTBEAT4J, "off", 2)) {
       String resources = "primary IPv6addr::2001:db8::100/64/eth0 Svc::p\nsecondary Svc::s\n";
       for (LabHost host : cluster.lab.hosts()) {
         host.addIpv6();

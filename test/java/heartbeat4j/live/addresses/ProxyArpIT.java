@@ -58,7 +58,7 @@ class ProxyArpIT {
 
   @Test
   void eachKindOfProxyIsRecognizedAndHidesNoOwner() {
-    try (Lab lab = Lab.up(Pair.JJ, 1, "alice", "bob")) {
+    try (Lab lab = Lab.up(Pair.BOTH_HEARTBEAT4J, 1, "alice", "bob")) {
       for (String kind : List.of("cache", "fabric", "router")) {
         proxyIsRecognizedAndDoesNotHideAnOwner(lab, kind);
       }
@@ -93,7 +93,7 @@ class ProxyArpIT {
 
   @Test
   void addressFailsOverAlthoughACacheAnswersForItsDeadOwner() {
-    try (Cluster cluster = Cluster.running(Pair.JJ, "off")) {
+    try (Cluster cluster = Cluster.running(Pair.BOTH_HEARTBEAT4J, "off")) {
       startProxy(cluster.lab, "cache", PRIMARY_MAC);
 
       cluster.primary.kill();

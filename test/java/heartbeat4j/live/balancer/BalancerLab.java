@@ -49,7 +49,7 @@ public final class BalancerLab {
   }
 
   public static Lab build() {
-    Lab lab = Lab.build(Pair.JJ, 2, "alice", "bob", "web1", "web2");
+    Lab lab = Lab.build(Pair.BOTH_HEARTBEAT4J, 2, "alice", "bob", "web1", "web2");
     try {
       for (LabHost host : lab.hosts()) {
         serve(host, "200 ok");

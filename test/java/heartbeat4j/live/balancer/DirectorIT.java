@@ -66,7 +66,7 @@ class DirectorIT {
             """;
 
   private static Lab build() {
-    LabCondition.need(Pair.JJ);
+    LabCondition.need(Pair.BOTH_HEARTBEAT4J);
     LabCondition.need("nginx", "nginx");
     LabCondition.need("nft", "nftables");
     return BalancerLab.build();

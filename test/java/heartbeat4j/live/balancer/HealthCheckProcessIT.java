@@ -69,7 +69,7 @@ class HealthCheckProcessIT {
   void serversKeepTheirStateWhileTheProcessIsReplaced() throws IOException {
     AtomicBoolean healthy = new AtomicBoolean(true);
     AtomicInteger checks = new AtomicInteger();
-    try (Lab lab = Lab.up(Pair.JJ, 1, "alice", "bob");
+    try (Lab lab = Lab.up(Pair.BOTH_HEARTBEAT4J, 1, "alice", "bob");
         ScriptedServers servers = new ScriptedServers(lab.host("bob"))) {
       LabHost alice = lab.host("alice");
       servers.tcp(
@@ -137,7 +137,7 @@ class HealthCheckProcessIT {
     for (int i = 0; i < FLOODING; i++) {
       file.append(service(1000 + i, "request=\"/%d\"\nreceive=\"the end\"".formatted(i)));
     }
-    try (Lab lab = Lab.up(Pair.JJ, 1, "alice", "bob");
+    try (Lab lab = Lab.up(Pair.BOTH_HEARTBEAT4J, 1, "alice", "bob");
         ScriptedServers servers = new ScriptedServers(lab.host("bob"))) {
       LabHost alice = lab.host("alice");
       servers.tcp(

@@ -96,7 +96,7 @@ class LdirectordVerdictsIT {
   @Test
   void sameServersAreInService() throws IOException {
     LabCondition.need("ldirectord", "ldirectord");
-    try (Lab lab = Lab.up(Pair.JJ, 1, "alice", "bob");
+    try (Lab lab = Lab.up(Pair.BOTH_HEARTBEAT4J, 1, "alice", "bob");
         ScriptedServers servers = new ScriptedServers(lab.host("bob"))) {
       LabHost alice = lab.host("alice");
       serve(servers);

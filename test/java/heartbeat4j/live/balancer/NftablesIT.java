@@ -46,9 +46,9 @@ class NftablesIT {
 
   @BeforeEach
   void build() {
-    LabCondition.need(Pair.JJ);
+    LabCondition.need(Pair.BOTH_HEARTBEAT4J);
     LabCondition.need("nft", "nftables");
-    lab = Lab.build(Pair.JJ, 2, "alice", "bob", "web1", "web2");
+    lab = Lab.build(Pair.BOTH_HEARTBEAT4J, 2, "alice", "bob", "web1", "web2");
     open.add(lab);
     alice = lab.host("alice");
     bob = lab.host("bob");

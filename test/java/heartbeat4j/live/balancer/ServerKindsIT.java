@@ -179,7 +179,7 @@ class ServerKindsIT {
             "vsftpd:vsftpd")) {
       LabCondition.need(tool.split(":")[0], tool.split(":")[1]);
     }
-    try (Lab lab = Lab.up(Pair.JJ, 1, "alice", "bob")) {
+    try (Lab lab = Lab.up(Pair.BOTH_HEARTBEAT4J, 1, "alice", "bob")) {
       LabHost alice = lab.host("alice");
       LabHost servers = lab.host("bob");
       servers.run(Lab.DIRECTORY.resolve("servers.sh").toString(), "/run/servers").mustSucceed();

@@ -65,7 +65,7 @@ final class ManyBench {
   }
 
   private void round(String shape) throws InterruptedException {
-    try (Lab lab = Lab.build(Pair.JJ, 2, "primary", "secondary")) {
+    try (Lab lab = Lab.build(Pair.BOTH_HEARTBEAT4J, 2, "primary", "secondary")) {
       lab.hosts().forEach(host -> write(host, "primary secondary", resources(shape)));
       watchNeighbour(lab.client());
       LabHost owner = lab.hosts().getFirst();

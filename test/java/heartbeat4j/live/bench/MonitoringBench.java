@@ -90,7 +90,7 @@ final class MonitoringBench {
   }
 
   private static Lab start(int groups, String directives) {
-    Lab lab = Lab.build(Pair.JJ, 2, "primary", "secondary");
+    Lab lab = Lab.build(Pair.BOTH_HEARTBEAT4J, 2, "primary", "secondary");
     String resources =
         IntStream.range(0, groups)
             .mapToObj(i -> "primary 10.1.%d.%d/16/eth0\n".formatted(i / 250, i % 250 + 1))

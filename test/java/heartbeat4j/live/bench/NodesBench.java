@@ -27,7 +27,7 @@ final class NodesBench {
             .toArray(String[]::new);
     int groups = Integer.parseInt(arguments[1]);
     int each = Integer.parseInt(arguments[2]);
-    try (Lab lab = Lab.build(Pair.JJ, 2, names)) {
+    try (Lab lab = Lab.build(Pair.BOTH_HEARTBEAT4J, 2, names)) {
       lab.hosts().forEach(host -> write(host, names, groups, each));
       print(
           "| %d nodes, %d groups, %d addresses | |%n| --- | ---: |",

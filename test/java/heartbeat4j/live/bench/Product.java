@@ -18,9 +18,9 @@ import java.util.stream.Collectors;
  * uses eth1, the virtual IPs are on eth0, and primary is the preferred node.
  */
 enum Product {
-  HEARTBEAT4J("heartbeat4j", Pair.JJ),
-  HEARTBEAT("Heartbeat 3.0.6", Pair.CC),
-  KEEPALIVED("keepalived", Pair.JJ);
+  HEARTBEAT4J("heartbeat4j", Pair.BOTH_HEARTBEAT4J),
+  HEARTBEAT("Heartbeat 3.0.6", Pair.BOTH_HEARTBEAT3),
+  KEEPALIVED("keepalived", Pair.BOTH_HEARTBEAT4J);
 
   private static final String KEEPALIVED_PROGRAM = "/usr/sbin/keepalived";
   private static final String KEEPALIVED_FILE = "/etc/ha.d/keepalived.conf";
@@ -90,7 +90,7 @@ enum Product {
                 settings.heartbeat(),
                 settings.witness() ? WITNESS_AND_LINKS : "bcast eth1",
                 // Benchmarks move groups more often than flap damping allows.
-                host.program() == Program.JAVA ? "flap_damping off" : ""));
+                host.program() == Program.HEARTBEAT4J ? "flap_damping off" : ""));
     host.write("ha.d/authkeys", "rw-------", "auth 1\n1 sha1 only-a-benchmark\n");
     host.write(
         "ha.d/haresources",

@@ -74,7 +74,7 @@ final class ThroughputBench {
   }
 
   static void run() {
-    try (Lab lab = Lab.build(Pair.JJ, 2, "alice", "bob", "web1", "web2", "proxy")) {
+    try (Lab lab = Lab.build(Pair.BOTH_HEARTBEAT4J, 2, "alice", "bob", "web1", "web2", "proxy")) {
       ThroughputBench bench = new ThroughputBench(lab);
       bench.start();
       System.out.printf(

@@ -76,7 +76,7 @@ record WebGroup(Lab lab, String device, FileChannel deviceHandle) implements Aut
 
   static WebGroup build() throws IOException {
     // If a later step fails, the lab's shutdown hook removes the hosts.
-    Lab lab = Lab.build(Pair.JJ, 2, "alice", "bob");
+    Lab lab = Lab.build(Pair.BOTH_HEARTBEAT4J, 2, "alice", "bob");
     for (LabHost host : lab.hosts()) {
       WebServer.configure(
           host,

@@ -44,7 +44,7 @@ class ClusterCommandsIT {
   void clusterIsCreatedAndChangedWithoutLosingItsAddress() throws IOException {
     LabSsh.need();
     LabCondition.need("script", "bsdutils");
-    try (Lab hosts = Lab.up(Pair.JJ, 1, "alice", "bob", "carol", "dave")) {
+    try (Lab hosts = Lab.up(Pair.BOTH_HEARTBEAT4J, 1, "alice", "bob", "carol", "dave")) {
       lab = hosts;
       alice = lab.host("alice");
       bob = lab.host("bob");
@@ -102,7 +102,7 @@ class ClusterCommandsIT {
       loseConnection(
           INIT,
           "for node in bob alice; do ssh $node '"
-              + Program.JAVA.daemon()
+              + Program.HEARTBEAT4J.daemon()
               + " -k; rm /etc/ha.d/[ah]*'; done");
     }
     succeed("echo y | script -qec '" + INIT.replace(" --yes", "") + "' /dev/null");

@@ -40,7 +40,7 @@ class DemoIT {
     List<String> command = new ArrayList<>(List.of(before));
     command.add(home.toAbsolutePath().resolve("bin/ha").toString());
     command.addAll(List.of("demo", "--fast"));
-    if (Program.underTest() == Program.C) {
+    if (Program.underTest() == Program.HEARTBEAT3) {
       command.addAll(List.of("--program", "c"));
     }
     return Shell.run(Map.of(), command);
@@ -62,7 +62,7 @@ class DemoIT {
     assertTrue(text.contains("client: answered by bob"), text);
     String end = text.substring(text.indexOf("3. alice returns"));
     assertTrue(end.contains("client: answered by alice"), text);
-    if (Program.underTest() != Program.C) {
+    if (Program.underTest() != Program.HEARTBEAT3) {
       assertTrue(text.contains("bob: declares alice dead"), text);
       assertTrue(text.contains("bob: takes over the group"), text);
       assertTrue(end.contains("alice: becomes the owner of the group"), text);

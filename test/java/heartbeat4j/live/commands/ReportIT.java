@@ -34,7 +34,7 @@ class ReportIT {
   @Test
   void reportHasEveryReachableNodeAndNoSecret() throws IOException {
     LabSsh.need();
-    try (Cluster cluster = Cluster.build(Pair.JJ, "off", 1)) {
+    try (Cluster cluster = Cluster.build(Pair.BOTH_HEARTBEAT4J, "off", 1)) {
       LabSsh.install(cluster.lab);
       cluster.lab.hosts().forEach(ReportIT::plantSecrets);
       cluster.lab.hosts().forEach(LabHost::startDaemon);

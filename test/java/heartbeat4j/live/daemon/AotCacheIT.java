@@ -41,7 +41,7 @@ class AotCacheIT {
 
   @Test
   void onlyVerifiedCachesAreInstalledAndAFailedRunLeavesThePreviousOnes() {
-    try (Lab lab = Lab.up(Pair.JJ, 1, "primary")) {
+    try (Lab lab = Lab.up(Pair.BOTH_HEARTBEAT4J, 1, "primary")) {
       LabHost host = lab.host("primary");
       host.write("lib/java/release", "rw-r--r--", "JAVA_VERSION=\"99\"\n");
       String copy = "mkdir tmp copy; tar -C '%s' --exclude='*.aot*' -c . | tar -C copy -x";

@@ -104,7 +104,7 @@ class DaemonControlIT {
     try (Sandbox sandbox = new Sandbox()) {
       Path sbin = sandbox.directory("sbin");
       for (String name : List.of("heartbeat", "cl_status", "hb_standby", "hb_takeover", "ha")) {
-        Files.createSymbolicLink(sbin.resolve(name), Path.of(Program.JAVA.command(name)));
+        Files.createSymbolicLink(sbin.resolve(name), Path.of(Program.HEARTBEAT4J.command(name)));
       }
       sandbox.run(sbin + "/heartbeat").mustSucceed();
       sandbox.awaitLog("local resource transition completed");

@@ -27,7 +27,7 @@ class LockOutIT {
 
   @Test
   void rootCanStillQueryAndControlTheDaemon() {
-    try (Cluster cluster = Cluster.running(Pair.JJ, "off")) {
+    try (Cluster cluster = Cluster.running(Pair.BOTH_HEARTBEAT4J, "off")) {
       LabHost host = cluster.primary;
       host.runInBackground(
           "holder",

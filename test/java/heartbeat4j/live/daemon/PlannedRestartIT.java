@@ -42,7 +42,7 @@ class PlannedRestartIT {
 
   @Test
   void aPlannedRestartAndAQuickRecoveryFromACrashMoveNothing() {
-    try (Cluster cluster = Cluster.running(Pair.JJ, "on", LONG_TIMEOUTS);
+    try (Cluster cluster = Cluster.running(Pair.BOTH_HEARTBEAT4J, "on", LONG_TIMEOUTS);
         ArpWatch watch = ArpWatch.start(cluster.lab, Cluster.FLOATING)) {
       watch.awaitOwners("primary");
       eachNodeIsRestartedAndNothingMoves(cluster, watch);
@@ -172,7 +172,7 @@ class PlannedRestartIT {
 
   @Test
   void aDaemonThatComesTooLateIsWaitedForAndThenReplaced() {
-    try (Cluster cluster = Cluster.running(Pair.JJ, "off");
+    try (Cluster cluster = Cluster.running(Pair.BOTH_HEARTBEAT4J, "off");
         ArpWatch watch = ArpWatch.start(cluster.lab, Cluster.FLOATING)) {
       watch.awaitOwners("primary");
       cluster.primary.command("ha", "restart", "--stop", "--within", "6").mustSucceed();
@@ -187,7 +187,7 @@ class PlannedRestartIT {
 
   @Test
   void withAHeartbeat3PeerNothingIsLeftRunningAndTheGroupsMoveFirst() {
-    try (Cluster cluster = Cluster.running(Pair.JC, "off")) {
+    try (Cluster cluster = Cluster.running(Pair.HEARTBEAT4J_PRIMARY, "off")) {
       Shell.Output refused = cluster.primary.command("ha", "restart");
       assertEquals(1, refused.exit());
       assertTrue(refused.text().contains("secondary runs Heartbeat 3"), refused.text());

@@ -6,7 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.ProductText;
-import heartbeat4j.live.lab.CLog;
+import heartbeat4j.live.lab.AcceptanceRow;
+import heartbeat4j.live.lab.Heartbeat3Log;
 import heartbeat4j.live.lab.LabHost;
 import heartbeat4j.live.lab.LabTest;
 import heartbeat4j.live.lab.Pair;
@@ -34,7 +35,7 @@ class RestartIT {
           rows.lab.hosts().forEach(h -> reload(rows, h));
           rows.lab.hosts().forEach(h -> refuseBrokenFile(rows, h));
           stopBoth(rows);
-          rows.assertClean(CLog.Tolerated.REFUSED_FILE);
+          rows.assertClean(Heartbeat3Log.Tolerated.REFUSED_FILE);
         });
   }
 
@@ -44,7 +45,7 @@ class RestartIT {
     host.startDaemon();
     rows.awaitRscStatus("local", "local");
     rows.assertMoved(0);
-    rows.record(21, "ok");
+    rows.recordPass(AcceptanceRow.RESTART_WITHIN_DEADTIME);
   }
 
   private static void reload(RowCluster rows, LabHost host) {
@@ -58,7 +59,7 @@ class RestartIT {
     assertFalse(
         rows.other(host).log("ha-log").contains(ProductText.NODE_DEAD.with("ary")),
         rows.lab::diagnostics);
-    rows.record(22, "ok");
+    rows.recordPass(AcceptanceRow.RELOAD);
   }
 
   private static String parameter(LabHost host, String name) {
@@ -76,7 +77,7 @@ class RestartIT {
     assertTrue(host.daemonRuns());
     rows.awaitRscStatus("local", "local");
     rows.assertMoved(0);
-    rows.record(23, "ok");
+    rows.recordPass(AcceptanceRow.RELOAD_OF_INVALID_FILE);
   }
 
   /** The second daemon gets its shutdown command while the first is still stopping. */
@@ -97,6 +98,6 @@ class RestartIT {
     for (String service : new String[] {"p1", "p2", "s1"}) {
       assertTrue(rows.runsNowhere(service), service);
     }
-    rows.record(20, "ok");
+    rows.recordPass(AcceptanceRow.SHUTDOWN_OF_BOTH);
   }
 }

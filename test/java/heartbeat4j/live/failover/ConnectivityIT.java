@@ -2,8 +2,9 @@ package heartbeat4j.live.failover;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import heartbeat4j.live.lab.CLog;
+import heartbeat4j.live.lab.AcceptanceRow;
 import heartbeat4j.live.lab.Cluster;
+import heartbeat4j.live.lab.Heartbeat3Log;
 import heartbeat4j.live.lab.Interop;
 import heartbeat4j.live.lab.LabHost;
 import heartbeat4j.live.lab.LabTest;
@@ -32,7 +33,7 @@ class ConnectivityIT {
         .startAndAwaitGroups();
   }
 
-  /** Acceptance row 43: one node loses its path to the router while the second link stays up. */
+  /** One node loses its path to the router while the second link stays up. */
   @ParameterizedTest
   @Pairs
   void groupsMoveOnceToTheNodeThatReachesTheRouter(Pair pair) {
@@ -60,10 +61,11 @@ class ConnectivityIT {
       log.assertNeverOnTwoHosts();
       assertEquals(1, log.count("secondary", "p", "start"), cluster.lab::diagnostics);
       assertEquals(1, log.count("primary", "p", "start"), cluster.lab::diagnostics);
-      CLog.assertClean(cluster.lab, CLog.Tolerated.LOSS, CLog.Tolerated.PING_NODE_BACK);
-      Interop.record(43, pair, String.format(Locale.ROOT, "ok %.1f s", seconds));
+      Heartbeat3Log.assertClean(
+          cluster.lab, Heartbeat3Log.Tolerated.LOSS, Heartbeat3Log.Tolerated.PING_NODE_BACK);
+      Interop.record(AcceptanceRow.IPFAIL, pair, String.format(Locale.ROOT, "ok %.1f s", seconds));
 
-      if (pair == Pair.JJ) {
+      if (pair == Pair.BOTH_HEARTBEAT4J) {
         cluster.primary.command("hb_takeover", "local").mustSucceed();
         cluster.awaitRscStatus("local", "local");
         cluster.awaitOwner("p", cluster.primary);

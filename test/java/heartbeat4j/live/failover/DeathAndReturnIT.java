@@ -4,7 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.live.lab.CLog;
+import heartbeat4j.live.lab.AcceptanceRow;
+import heartbeat4j.live.lab.Heartbeat3Log;
 import heartbeat4j.live.lab.LabTest;
 import heartbeat4j.live.lab.Pair;
 import heartbeat4j.live.lab.Pairs;
@@ -36,7 +37,7 @@ class DeathAndReturnIT {
           powerCutOfPrimaryAndReturn(rows);
           standbyIsNoReasonToFailBack(rows);
           powerCutOfSecondaryAndReturn(rows);
-          CLog.assertClean(rows.lab);
+          Heartbeat3Log.assertClean(rows.lab);
         });
   }
 
@@ -48,8 +49,11 @@ class DeathAndReturnIT {
     rows.assertNotBefore(INITDEAD);
     assertEquals("dead", rows.nodeStatus(rows.primary, "secondary"));
     rows.awaitAll(rows.primary);
-    rows.record(2, rows.elapsedRemark());
-    rows.record(2, rows.primary, "all at once, not in transition for ten seconds more");
+    rows.record(AcceptanceRow.COLD_START_OF_ONE, rows.elapsedRemark());
+    rows.record(
+        AcceptanceRow.COLD_START_OF_ONE,
+        rows.primary,
+        "all at once, not in transition for ten seconds more");
   }
 
   private static void lateJoin(RowCluster rows) {
@@ -58,7 +62,7 @@ class DeathAndReturnIT {
     rows.awaitMoves("s", "primary s1 stop", "secondary s1 start");
     rows.awaitRscStatus("local", "local");
     rows.awaitMoves("p");
-    rows.record(3, rows.elapsedRemark());
+    rows.record(AcceptanceRow.LATE_JOIN, rows.elapsedRemark());
   }
 
   private static void powerCutOfPrimaryAndReturn(RowCluster rows) {
@@ -76,7 +80,7 @@ class DeathAndReturnIT {
     rows.awaitMoves("p", PlannedMovesIT.TO_PRIMARY);
     rows.awaitRscStatus("local", "local");
     rows.awaitMoves("s");
-    rows.record(5, rows.elapsedRemark());
+    rows.record(AcceptanceRow.FAILBACK_ON, rows.elapsedRemark());
   }
 
   private static void standbyIsNoReasonToFailBack(RowCluster rows) {
@@ -86,7 +90,7 @@ class DeathAndReturnIT {
     rows.awaitRscStatus("none", "all");
     rows.assertMovedAfter(Duration.ofSeconds(8), 4);
     rows.awaitRscStatus("none", "all");
-    rows.record(15, "ok");
+    rows.recordPass(AcceptanceRow.NO_FAILBACK_AFTER_STANDBY);
     rows.secondary.command("hb_standby", "failback").mustSucceed();
     rows.awaitRscStatus("local", "local");
   }
@@ -109,7 +113,7 @@ class DeathAndReturnIT {
   private static void standbyWithoutPeer(RowCluster rows) {
     rows.mark();
     Shell.Output answer = rows.primary.command("hb_standby", "all");
-    if (rows.primary.program() == Program.JAVA) {
+    if (rows.primary.program() == Program.HEARTBEAT4J) {
       assertNotEquals(0, answer.exit());
       assertTrue(answer.text().contains("secondary is not available"), answer::text);
     } else {
@@ -117,7 +121,10 @@ class DeathAndReturnIT {
     }
     rows.awaitAll(rows.primary);
     rows.assertMoved(0);
-    rows.record(14, rows.primary, "hb_standby says at once that nobody is there, exit 1");
+    rows.record(
+        AcceptanceRow.STANDBY_WITHOUT_PEER,
+        rows.primary,
+        "hb_standby says at once that nobody is there, exit 1");
   }
 
   @ParameterizedTest
@@ -132,7 +139,7 @@ class DeathAndReturnIT {
             failBackManually(rows);
             killOfSecondaryAndReturn(rows);
           }
-          CLog.assertClean(rows.lab);
+          Heartbeat3Log.assertClean(rows.lab);
         });
   }
 
@@ -144,25 +151,28 @@ class DeathAndReturnIT {
     rows.awaitAll(rows.secondary);
     rows.awaitMoves("s");
     rows.awaitLog(rows.secondary, "node primary: is dead");
-    rows.record(4, rows.elapsedRemark());
+    rows.record(AcceptanceRow.OWNER_KILLED, rows.elapsedRemark());
 
     rows.mark();
     rows.primary.startDaemon();
     rows.awaitRscStatus("none", "all");
-    if (rows.primary.program() == Program.JAVA) {
+    if (rows.primary.program() == Program.HEARTBEAT4J) {
       rows.await("one p1", () -> rows.runsOnce("p1") && rows.runsOnce("p2"));
       assertEquals(List.of("primary p2 stop", "primary p1 stop"), rows.moves("p"));
     } else {
       rows.assertMoved(0);
     }
-    rows.record(6, rows.primary, "what a killed daemon left running is stopped on its return");
+    rows.record(
+        AcceptanceRow.FAILBACK_OFF,
+        rows.primary,
+        "what a killed daemon left running is stopped on its return");
   }
 
   /** Heartbeat 3 never stops what a killed daemon left running, so it has nothing to start. */
   private static void failBackManually(RowCluster rows) {
     rows.mark();
     rows.primary.command("hb_takeover", "local").mustSucceed();
-    rows.assertMoved(rows.primary.program() == Program.JAVA ? 4 : 2);
+    rows.assertMoved(rows.primary.program() == Program.HEARTBEAT4J ? 4 : 2);
     rows.awaitRscStatus("local", "local");
   }
 
@@ -176,7 +186,7 @@ class DeathAndReturnIT {
 
     rows.secondary.startDaemon();
     rows.awaitRscStatus("all", "none");
-    if (rows.secondary.program() == Program.JAVA) {
+    if (rows.secondary.program() == Program.HEARTBEAT4J) {
       rows.awaitOneOwnerEach();
     }
   }

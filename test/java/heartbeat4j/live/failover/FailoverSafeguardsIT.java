@@ -27,7 +27,7 @@ class FailoverSafeguardsIT {
 
   @Test
   void aNodeThatReachesNeitherItsPeerNorTheTieBreakerRunsNothing() {
-    try (Cluster cluster = Cluster.running(Pair.JJ, "off", TIEBREAKER)) {
+    try (Cluster cluster = Cluster.running(Pair.BOTH_HEARTBEAT4J, "off", TIEBREAKER)) {
       anIsolatedOwnerStopsBeforeTheTakeover(cluster);
       restorePrimary(cluster);
       bothNodesStopUntilTheTieBreakerAnswers(cluster);
@@ -93,7 +93,7 @@ class FailoverSafeguardsIT {
 
   @Test
   void localFaultsAreReportedUntilTheNodeHasRecovered() {
-    try (Cluster cluster = Cluster.build(Pair.JJ, "off", 2).startAndAwaitGroups()) {
+    try (Cluster cluster = Cluster.build(Pair.BOTH_HEARTBEAT4J, "off", 2).startAndAwaitGroups()) {
       aStalledEventLoopDegradesLocalHealthForAWhile(cluster);
       aMissingCarrierIsReportedWhileItLasts(cluster);
     }
@@ -130,7 +130,7 @@ class FailoverSafeguardsIT {
 
   @Test
   void failbackOfAFlappingGroupIsDeferred() {
-    try (Cluster cluster = Cluster.running(Pair.JJ, "on", "flap_damping 3 60")) {
+    try (Cluster cluster = Cluster.running(Pair.BOTH_HEARTBEAT4J, "on", "flap_damping 3 60")) {
       powerCyclePrimary(cluster);
       cluster.awaitRscStatus("local", "local");
 

@@ -25,7 +25,7 @@ class GroupsMoveIT {
       "track_script check interval=1s timeout=10s fall=1 rise=1 groups=queue /etc/ha.d/check";
 
   private static Cluster cluster(String... lines) {
-    Cluster cluster = Cluster.build(Pair.JJ, "on", 1, lines);
+    Cluster cluster = Cluster.build(Pair.BOTH_HEARTBEAT4J, "on", 1, lines);
     for (LabHost host : cluster.lab.hosts()) {
       host.write("ha.d/haresources", "rw-r--r--", GROUPS);
       host.write("ha.d/check", "rwxr-xr-x", "#!/bin/sh\n! test -e /etc/ha.d/broken\n");
@@ -69,7 +69,8 @@ class GroupsMoveIT {
   @Test
   void deadServiceMovesASharedDiskWithBothItsLines() {
     try (Cluster cluster =
-        Cluster.build(Pair.JJ, "off", 1, "monitor Svc::q interval=1s fall=1 restart=0")) {
+        Cluster.build(
+            Pair.BOTH_HEARTBEAT4J, "off", 1, "monitor Svc::q interval=1s fall=1 restart=0")) {
       start(
           cluster,
           "primary %s/24/eth0 Svc::disk Svc::p\nprimary %s Svc::disk Svc::q\n"
@@ -88,7 +89,7 @@ class GroupsMoveIT {
 
   @Test
   void addressInLinesOfBothNodesIsOnOneNodeWithoutProbes() {
-    try (Cluster cluster = Cluster.build(Pair.JJ, "off", 1, "address_probe off")) {
+    try (Cluster cluster = Cluster.build(Pair.BOTH_HEARTBEAT4J, "off", 1, "address_probe off")) {
       start(
           cluster,
           "primary %1$s/24/eth0 Svc::p\nsecondary IPaddr2::%1$s Svc::q\n"

@@ -2,7 +2,8 @@ package heartbeat4j.live.failover;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.live.lab.CLog;
+import heartbeat4j.live.lab.AcceptanceRow;
+import heartbeat4j.live.lab.Heartbeat3Log;
 import heartbeat4j.live.lab.LabHost;
 import heartbeat4j.live.lab.LabTest;
 import heartbeat4j.live.lab.Pair;
@@ -28,7 +29,7 @@ class LegacyFailbackIT {
           rows.awaitMoves("s", "secondary s1 start");
           dieAndReturn(rows, rows.primary, "p1", "p2");
           dieAndReturn(rows, rows.secondary, "s1");
-          CLog.assertClean(rows.lab);
+          Heartbeat3Log.assertClean(rows.lab);
           rows.lab.hosts().forEach(LegacyFailbackIT::assertDeprecationLogged);
         });
   }
@@ -52,6 +53,6 @@ class LegacyFailbackIT {
     rows.await("home", () -> rows.runsOnce("p1") && rows.runsOnce("p2") && rows.runsOnce("s1"));
     rows.assertMoved(2 * services.length);
     rows.assertStopsBeforeStarts();
-    rows.record(7, rows.elapsedRemark());
+    rows.record(AcceptanceRow.FAILBACK_LEGACY, rows.elapsedRemark());
   }
 }

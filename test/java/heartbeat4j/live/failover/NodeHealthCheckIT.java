@@ -67,7 +67,7 @@ class NodeHealthCheckIT {
   void theGroupsOfAServerThatDiesMoveAndComeBackWithIt() {
     LabCondition.need("python3", "python3");
     String notify = "notify groups=" + GROUP + " /etc/ha.d/notify all";
-    try (Cluster cluster = Cluster.build(Pair.JJ, "on", 1, CHECK, notify)) {
+    try (Cluster cluster = Cluster.build(Pair.BOTH_HEARTBEAT4J, "on", 1, CHECK, notify)) {
       for (LabHost host : cluster.lab.hosts()) {
         host.write("ha.d/check", "rwxr-xr-x", CHECK_SCRIPT);
         host.write("ha.d/notify", "rwxr-xr-x", NOTIFY_SCRIPT);
@@ -103,7 +103,8 @@ class NodeHealthCheckIT {
   @Test
   void implicitAndConfiguredInterfaceChecksFollowTheLinks() {
     try (Cluster cluster =
-        Cluster.build(Pair.JJ, "on", 2, "track_interface eth1").startAndAwaitGroups()) {
+        Cluster.build(Pair.BOTH_HEARTBEAT4J, "on", 2, "track_interface eth1")
+            .startAndAwaitGroups()) {
       aPulledCableMovesTheAddressToThePeer(cluster);
       aTrackedInterfaceIsReportedInEveryState(cluster);
     }
@@ -111,7 +112,7 @@ class NodeHealthCheckIT {
 
   @Test
   void aPulledCableMovesTheAddressToAHeartbeat3Peer() {
-    try (Cluster cluster = Cluster.build(Pair.JC, "on", 2).startAndAwaitGroups()) {
+    try (Cluster cluster = Cluster.build(Pair.HEARTBEAT4J_PRIMARY, "on", 2).startAndAwaitGroups()) {
       aPulledCableMovesTheAddressToThePeer(cluster);
     }
   }

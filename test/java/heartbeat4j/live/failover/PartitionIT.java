@@ -5,9 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.ProductText;
-import heartbeat4j.live.lab.CLog;
+import heartbeat4j.live.lab.AcceptanceRow;
 import heartbeat4j.live.lab.ClientProbe;
 import heartbeat4j.live.lab.Cluster;
+import heartbeat4j.live.lab.Heartbeat3Log;
 import heartbeat4j.live.lab.LabHost;
 import heartbeat4j.live.lab.LabTest;
 import heartbeat4j.live.lab.Pair;
@@ -34,7 +35,8 @@ class PartitionIT {
           rows.coldStart();
           cutForAMoment(rows);
           cutAndHeal(rows);
-          CLog.assertClean(rows.lab, CLog.Tolerated.LOSS, CLog.Tolerated.PARTITION);
+          Heartbeat3Log.assertClean(
+              rows.lab, Heartbeat3Log.Tolerated.LOSS, Heartbeat3Log.Tolerated.PARTITION);
           if (pair == Pair.underTest()) {
             rows.failBack();
             oneWayCutAndHeal(rows);
@@ -67,23 +69,26 @@ class PartitionIT {
     rows.await("each group runs once, both agree", () -> hasOneOwnerEach(rows));
     int moves = rows.moves().size();
     rows.assertMovedAfter(Duration.ofSeconds(3), moves);
-    if (rows.pair == Pair.CC) {
-      rows.record(24, rows.elapsedRemark());
+    if (rows.pair == Pair.BOTH_HEARTBEAT3) {
+      rows.record(AcceptanceRow.PARTITION, rows.elapsedRemark());
       return;
     }
     assertEquals(daemons, daemonPids(rows), "ours went on, no restart");
-    rows.record(24, "ok, better: our node serves through it, nothing waits for a restart");
-    rows.record(24, rows.elapsedRemark());
+    rows.record(
+        AcceptanceRow.PARTITION,
+        "ok, better: our node serves through it, nothing waits for a restart");
+    rows.record(AcceptanceRow.PARTITION, rows.elapsedRemark());
     for (LabHost host : rows.lab.hosts()) {
-      boolean isHeartbeat4j = host.program() == Program.JAVA;
-      assertTrue(!isHeartbeat4j || rows.pair == Pair.JJ || host.rscStatus().equals("all"));
+      boolean isHeartbeat4j = host.program() == Program.HEARTBEAT4J;
+      assertTrue(
+          !isHeartbeat4j || rows.pair == Pair.BOTH_HEARTBEAT4J || host.rscStatus().equals("all"));
     }
   }
 
   /** The process of each of our daemons. */
   private static List<String> daemonPids(RowCluster rows) {
     return rows.lab.hosts().stream()
-        .filter(h -> h.program() == Program.JAVA)
+        .filter(h -> h.program() == Program.HEARTBEAT4J)
         .map(h -> h.run("cat", "/run/heartbeat.pid").line())
         .toList();
   }
@@ -107,7 +112,7 @@ class PartitionIT {
   @Test
   void heartbeat3TakesPartInTheNextHandoverAfterACancelledOne() {
     RowCluster.run(
-        () -> RowCluster.build(Pair.JC, "off"),
+        () -> RowCluster.build(Pair.HEARTBEAT4J_PRIMARY, "off"),
         rows -> {
           rows.coldStart();
           cancelHandoverAndRequestAnother(rows, rows.secondary, "s1");
@@ -147,7 +152,7 @@ class PartitionIT {
   @Test
   void whereOnlyHeartbeatsAreLostAddressesStayWhereTheyAre() {
     String disk = "primary Svc::disk 198.51.100.101/24/eth0\n";
-    try (Cluster cluster = Cluster.build(Pair.JJ, "off", 2)) {
+    try (Cluster cluster = Cluster.build(Pair.BOTH_HEARTBEAT4J, "off", 2)) {
       for (LabHost host : cluster.lab.hosts()) {
         String config = host.read("ha.d/ha.cf").replace("bcast eth0 eth1", "bcast eth1");
         host.write("ha.d/ha.cf", "rw-r--r--", config);

@@ -1,6 +1,6 @@
 package heartbeat4j.live.failover;
 
-import heartbeat4j.live.lab.CLog;
+import heartbeat4j.live.lab.Heartbeat3Log;
 import heartbeat4j.live.lab.LabHost;
 import heartbeat4j.live.lab.LabTest;
 import heartbeat4j.live.lab.Pair;
@@ -21,14 +21,14 @@ class PausedDaemonIT {
   private static final String PARTITION = "returning after partition";
 
   @ParameterizedTest
-  @Pairs({Pair.CJ, Pair.JC})
+  @Pairs({Pair.HEARTBEAT3_PRIMARY, Pair.HEARTBEAT4J_PRIMARY})
   void pausedDaemonIsReplacedAndAfterItsReturnEachGroupRunsOnce(Pair pair) {
     RowCluster.run(
         () -> RowCluster.build(pair, "off"),
         rows -> {
           rows.coldStart();
           // heartbeat4j is paused last, because it remembers a stall.
-          LabHost c = pair == Pair.CJ ? rows.primary : rows.secondary;
+          LabHost c = pair == Pair.HEARTBEAT3_PRIMARY ? rows.primary : rows.secondary;
           assertQuiet(rows, pauseAndResume(rows, c));
           assertQuiet(rows, pausePeerBetweenHeartbeats(rows, c));
         });
@@ -79,6 +79,7 @@ class PausedDaemonIT {
   private static void assertQuiet(RowCluster rows, int moves) {
     rows.assertMovedAfter(QUIET_PERIOD, moves);
     rows.awaitOneOwnerEach();
-    CLog.assertClean(rows.lab, CLog.Tolerated.LOSS, CLog.Tolerated.PARTITION);
+    Heartbeat3Log.assertClean(
+        rows.lab, Heartbeat3Log.Tolerated.LOSS, Heartbeat3Log.Tolerated.PARTITION);
   }
 }

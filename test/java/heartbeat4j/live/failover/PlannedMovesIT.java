@@ -3,7 +3,8 @@ package heartbeat4j.live.failover;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.live.lab.CLog;
+import heartbeat4j.live.lab.AcceptanceRow;
+import heartbeat4j.live.lab.Heartbeat3Log;
 import heartbeat4j.live.lab.LabTest;
 import heartbeat4j.live.lab.Pair;
 import heartbeat4j.live.lab.Pairs;
@@ -35,32 +36,33 @@ public class PlannedMovesIT {
     gracefulStops(rows);
     SvcLog.of(rows.lab).assertNeverOnTwoHosts();
     releaserDies(rows);
-    CLog.assertClean(rows.lab);
+    Heartbeat3Log.assertClean(rows.lab);
   }
 
   private static void coldStart(RowCluster rows) {
     rows.coldStart();
-    rows.record(1, rows.elapsedRemark());
-    if (rows.pair != Pair.CC) {
-      rows.record(1, "ok, better: nobody waits ten seconds for the other");
+    rows.record(AcceptanceRow.COLD_START_OF_BOTH, rows.elapsedRemark());
+    if (rows.pair != Pair.BOTH_HEARTBEAT3) {
+      rows.record(
+          AcceptanceRow.COLD_START_OF_BOTH, "ok, better: nobody waits ten seconds for the other");
     }
   }
 
-  /** Row 10, and row 11 with both of its arguments. */
+  /** hb_standby local, and its reverse with both "foreign" and "failback". */
   private static void standbyLocalAndBack(RowCluster rows) {
     for (String back : new String[] {"foreign", "failback"}) {
       rows.mark();
       rows.primary.command("hb_standby", "local").mustSucceed();
       rows.awaitMoves("p", TO_SECONDARY);
       rows.awaitRscStatus("none", "all");
-      rows.record(10, "ok");
+      rows.recordPass(AcceptanceRow.STANDBY_LOCAL);
       rows.mark();
       rows.secondary.command("hb_standby", back).mustSucceed();
       rows.awaitMoves("p", TO_PRIMARY);
       rows.awaitRscStatus("local", "local");
       rows.awaitMoves("s");
     }
-    rows.record(11, "ok");
+    rows.recordPass(AcceptanceRow.STANDBY_FOREIGN);
   }
 
   public static final String[] TO_SECONDARY = {
@@ -74,7 +76,7 @@ public class PlannedMovesIT {
     rows.mark();
     rows.primary.command("hb_standby", "all").mustSucceed();
     rows.awaitMoves("p", TO_SECONDARY);
-    rows.record(9, rows.elapsedRemark());
+    rows.record(AcceptanceRow.STANDBY_ALL, rows.elapsedRemark());
     rows.awaitRscStatus("none", "all");
     rows.awaitMoves("s");
   }
@@ -85,13 +87,13 @@ public class PlannedMovesIT {
     rows.awaitMoves("p", TO_PRIMARY);
     rows.awaitMoves("s", "secondary s1 stop", "primary s1 start");
     rows.awaitRscStatus("all", "none");
-    rows.record(12, "ok");
+    rows.recordPass(AcceptanceRow.TAKEOVER_ALL);
     rows.mark();
     rows.secondary.command("hb_takeover", "local").mustSucceed();
     rows.awaitMoves("s", "primary s1 stop", "secondary s1 start");
     rows.awaitRscStatus("local", "local");
     rows.awaitMoves("p");
-    rows.record(13, "ok");
+    rows.recordPass(AcceptanceRow.TAKEOVER_LOCAL);
   }
 
   private static void bothAtOnce(RowCluster rows) {
@@ -100,9 +102,11 @@ public class PlannedMovesIT {
     rows.primary.command("hb_standby", "all");
     rows.await("the other command is back", () -> !other.isAlive());
     rows.awaitOneOwnerEach();
-    rows.record(18, "ok");
+    rows.recordPass(AcceptanceRow.STANDBY_ON_BOTH);
     if (rows.primary.serves("s1") && rows.secondary.serves("p1")) {
-      rows.record(18, "ok, better: both do as they are told, the groups change places");
+      rows.record(
+          AcceptanceRow.STANDBY_ON_BOTH,
+          "ok, better: both do as they are told, the groups change places");
     }
     rows.failBack();
   }
@@ -116,12 +120,14 @@ public class PlannedMovesIT {
 
     Shell.Output again = rows.primary.command("hb_standby", "local");
 
-    if (rows.primary.program() == Program.JAVA) {
+    if (rows.primary.program() == Program.HEARTBEAT4J) {
       assertTrue(again.text().contains("a handover is in progress"), again::text);
-      rows.record(16, "ok, better: hb_standby itself says that it is refused, and why");
+      rows.record(
+          AcceptanceRow.SECOND_STANDBY,
+          "ok, better: hb_standby itself says that it is refused, and why");
     } else {
       rows.awaitLog(rows.primary, "Standby in progress- new request from primary ignored");
-      rows.record(16, "ok");
+      rows.recordPass(AcceptanceRow.SECOND_STANDBY);
     }
     rows.awaitMoves("p", TO_SECONDARY);
     rows.awaitRscStatus("none", "all");
@@ -129,7 +135,7 @@ public class PlannedMovesIT {
     rows.awaitRscStatus("local", "local");
   }
 
-  /** Row 19; the stop of p1 still takes its time. */
+  /** The stop of p1 still takes its time. */
   private static void stopWaitsForTheHandOver(RowCluster rows) {
     rows.mark();
     rows.primary.command("hb_standby", "all").mustSucceed();
@@ -139,7 +145,7 @@ public class PlannedMovesIT {
     rows.awaitAll(rows.secondary);
     rows.awaitMoves("s");
     rows.primary.clearBehavior("p1", "stop", "sleep");
-    rows.record(19, "ok");
+    rows.recordPass(AcceptanceRow.SHUTDOWN_DURING_HANDOVER);
     assertFalse(rows.primary.daemonRuns());
 
     rows.primary.startDaemon();
@@ -153,7 +159,7 @@ public class PlannedMovesIT {
     rows.mark();
     rows.primary.command("heartbeat", "-k").mustSucceed();
     rows.awaitMoves("p", TO_SECONDARY);
-    rows.record(8, rows.elapsedRemark());
+    rows.record(AcceptanceRow.CLEAN_SHUTDOWN, rows.elapsedRemark());
     rows.awaitLog(rows.secondary, "Received shutdown notice from 'primary'.");
     rows.awaitAll(rows.secondary);
     rows.awaitMoves("s");
@@ -169,7 +175,6 @@ public class PlannedMovesIT {
     rows.awaitMoves("p");
   }
 
-  /** Row 17. */
   private static void releaserDies(RowCluster rows) {
     rows.secondary.startDaemon();
     rows.awaitRscStatus("all", "none");
@@ -183,6 +188,6 @@ public class PlannedMovesIT {
     rows.awaitRuns(rows.secondary, "p1", "p2", "s1");
     rows.awaitAll(rows.secondary);
     rows.awaitLog(rows.secondary, "Cancelling pending standby operation");
-    rows.record(17, rows.elapsedRemark());
+    rows.record(AcceptanceRow.DEATH_DURING_HANDOVER, rows.elapsedRemark());
   }
 }

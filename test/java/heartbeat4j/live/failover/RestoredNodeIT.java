@@ -17,7 +17,7 @@ class RestoredNodeIT {
 
   @Test
   void restoredStandbyRejoinsWithoutDisturbingTheOwnerAndTakesOver() {
-    try (Cluster cluster = Cluster.build(Pair.JJ, "off", 1, "deadtime 6")) {
+    try (Cluster cluster = Cluster.build(Pair.BOTH_HEARTBEAT4J, "off", 1, "deadtime 6")) {
       LabHost restored = cluster.secondary;
       restored.write("lib/hb_generation", "rw-r--r--", (BACKUP + 1000) + "\n");
       cluster.startAndAwaitGroups();

@@ -33,7 +33,7 @@ public class ThreeNodesIT {
   }
 
   private static Lab build(int links, String members, String failback, String resources) {
-    Lab lab = Lab.up(Pair.JJ, links, NAMES.toArray(String[]::new));
+    Lab lab = Lab.up(Pair.BOTH_HEARTBEAT4J, links, NAMES.toArray(String[]::new));
     for (LabHost host : lab.hosts()) {
       host.write(
           "ha.d/ha.cf",

@@ -38,7 +38,7 @@ class BlackBoxIT {
 
   @BeforeEach
   void needDisksAndShortages() {
-    LabCondition.need(Pair.JJ);
+    LabCondition.need(Pair.BOTH_HEARTBEAT4J);
     Shell.Output check = Lab.checkOwnDisks();
     LabCondition.need(check.exit() == 0, check.line());
   }

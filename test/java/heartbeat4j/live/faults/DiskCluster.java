@@ -46,7 +46,7 @@ public final class DiskCluster implements AutoCloseable {
 
   /** Builds the hosts; no daemon runs yet. The directives overrule the timings set here. */
   public DiskCluster(int nodes, String directives, String haresources) {
-    this(Lab.build(Pair.JJ, 1, hostNames(nodes)), nodes, directives, haresources);
+    this(Lab.build(Pair.BOTH_HEARTBEAT4J, 1, hostNames(nodes)), nodes, directives, haresources);
   }
 
   /** The lab's further hosts have the cluster's files, but are not in ha.cf and run no daemon. */
@@ -128,7 +128,7 @@ public final class DiskCluster implements AutoCloseable {
           if (!daemonRuns(host)) {
             // Fails if the host has just rebooted itself; the next round repeats it.
             // A JVM that crashes writes its report to the working directory.
-            String daemon = Program.JAVA.daemon();
+            String daemon = Program.HEARTBEAT4J.daemon();
             lab.script("start", host.name(), "env", "-C", "/var/log", daemon, "-f");
           }
         });

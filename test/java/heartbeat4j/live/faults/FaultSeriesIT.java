@@ -66,7 +66,7 @@ class FaultSeriesIT {
   }
 
   private static Lab build() {
-    Lab lab = Lab.up(Pair.JJ, 2, "primary", "secondary");
+    Lab lab = Lab.up(Pair.BOTH_HEARTBEAT4J, 2, "primary", "secondary");
     for (LabHost host : lab.hosts()) {
       String config = Cluster.config("off", "bcast eth0 eth1").replace("initdead 30", "initdead 6");
       host.write("ha.d/ha.cf", "rw-r--r--", config);

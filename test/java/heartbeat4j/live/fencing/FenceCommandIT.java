@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 @LabTest
 class FenceCommandIT {
   private static Cluster pair(String... lines) {
-    Cluster cluster = Cluster.build(Pair.JJ, "off", 1, lines);
+    Cluster cluster = Cluster.build(Pair.BOTH_HEARTBEAT4J, "off", 1, lines);
     PowerSwitch.install(cluster.lab);
     return cluster.startAndAwaitGroups();
   }

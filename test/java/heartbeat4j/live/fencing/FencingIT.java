@@ -4,8 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.live.lab.CLog;
+import heartbeat4j.live.lab.AcceptanceRow;
 import heartbeat4j.live.lab.Cluster;
+import heartbeat4j.live.lab.Heartbeat3Log;
 import heartbeat4j.live.lab.Interop;
 import heartbeat4j.live.lab.LabHost;
 import heartbeat4j.live.lab.LabTest;
@@ -22,7 +23,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 @LabTest
 @Tag("smoke")
 class FencingIT {
-  private static final int ROW = 25;
 
   /** Logs each fencing result with its time. */
   private static final String HANDLER =
@@ -62,8 +62,8 @@ class FencingIT {
       cluster.awaitRscStatus("local", "local");
       cluster.awaitOwner("p", cluster.primary);
       ownerIsFencedBeforeTheTakeover(cluster);
-      CLog.assertClean(cluster.lab);
-      Interop.record(ROW, pair, "ok");
+      Heartbeat3Log.assertClean(cluster.lab);
+      Interop.recordPass(AcceptanceRow.FENCING, pair);
     }
   }
 
@@ -114,13 +114,14 @@ class FencingIT {
       cluster.lab.await(
           "the result is announced",
           () -> results(cluster.secondary).equals(List.of("primary OK")));
-      Interop.record(ROW, pair, "ok");
+      Interop.recordPass(AcceptanceRow.FENCING, pair);
     }
   }
 
   @Test
   void operatorConfirmsFencingAfterTheDeviceFails() {
-    try (Cluster cluster = cluster(Pair.CJ, "stonith_host * external/ssh 'no such host'")) {
+    try (Cluster cluster =
+        cluster(Pair.HEARTBEAT3_PRIMARY, "stonith_host * external/ssh 'no such host'")) {
       cluster.primary.kill();
       cluster.lab.await(
           "the reset fails",

@@ -36,12 +36,12 @@ class ClRespawnIT {
   }
 
   @ParameterizedTest
-  @Pairs({Pair.CC, Pair.JJ})
+  @Pairs({Pair.BOTH_HEARTBEAT3, Pair.BOTH_HEARTBEAT4J})
   void programIsRestartedUntilItsFinalCodeOrSigterm(Pair pair) {
     try (Lab lab = Lab.up(pair, 1, "primary")) {
       LabHost host = lab.host("primary");
       String respawn =
-          pair == Pair.CC
+          pair == Pair.BOTH_HEARTBEAT3
               ? "/usr/bin/cl_respawn"
               : Program.HOME.toAbsolutePath() + "/libexec/cl_respawn";
       host.write("ha.d/service", "rwxr-xr-x", SCRIPT);
@@ -51,7 +51,7 @@ class ClRespawnIT {
 
       // Debian's program aborts in free() after the final code.
       int code = host.run(respawn, SERVICE, "0", "100").exit();
-      assertTrue(code == 0 || pair == Pair.CC, "exit code " + code);
+      assertTrue(code == 0 || pair == Pair.BOTH_HEARTBEAT3, "exit code " + code);
       assertEquals(2, starts(host).size());
       assertTrue(starts(host).getFirst().endsWith(" / 0022"), starts(host)::toString);
       host.remove("log/starts");

@@ -3,6 +3,7 @@ package heartbeat4j.live.heartbeat3;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.live.lab.AcceptanceRow;
 import heartbeat4j.live.lab.Cluster;
 import heartbeat4j.live.lab.Interop;
 import heartbeat4j.live.lab.LabHost;
@@ -153,7 +154,7 @@ class ClStatusIT {
     try (Cluster cluster = Cluster.build(pair, "off", 2).startAndAwaitGroups()) {
       LabHost primary = cluster.primary;
       assertSame(primary, UP);
-      if (pair == Pair.JJ) {
+      if (pair == Pair.BOTH_HEARTBEAT4J) {
         Predicate<String> usage = row -> row.isEmpty() || row.startsWith("-");
         assertSameWithoutJava(primary, UP.stream().filter(usage.negate()).toList());
       }
@@ -167,13 +168,13 @@ class ClStatusIT {
               "heartbeat4j.daemon.control.clientapi.SignOnMain",
               "mon");
       assertTrue(named.text().contains("|info=no default client auth|"), named::text);
-      Interop.record(42, pair, "ok");
+      Interop.recordPass(AcceptanceRow.UNAUTHORISED_CLIENT, pair);
 
       cluster.secondary.kill();
       cluster.awaitAll(primary);
       assertSame(primary, PEER_DEAD);
-      Interop.record(40, pair, "ok");
-      Interop.record(41, pair, "ok");
+      Interop.recordPass(AcceptanceRow.CL_STATUS, pair);
+      Interop.recordPass(AcceptanceRow.CL_STATUS_OF_EITHER_PROGRAM, pair);
 
       primary.pause();
       assertSame(primary, List.of("rscstatus"));
@@ -216,7 +217,7 @@ class ClStatusIT {
             "/bin/sh",
             "-c",
             RUN_TABLE,
-            Program.JAVA.command("cl_status"));
+            Program.HEARTBEAT4J.command("cl_status"));
     assertSame(rows, heartbeat3Output(host, rows), ours);
   }
 
@@ -276,7 +277,7 @@ class ClStatusIT {
     host.run("mount", "--mkdir", "--bind", Program.HOME.toAbsolutePath().toString(), "/run/built")
         .mustSucceed();
     Shell.Output ours = asNobody(host, "/run/built/bin/cl_status", "hbstatus", "-v");
-    if (host.program() == Program.C) {
+    if (host.program() == Program.HEARTBEAT3) {
       assertEquals(verbose.text(), ours.text());
     } else {
       assertTrue(ours.text().startsWith("version:\t"), ours::text);

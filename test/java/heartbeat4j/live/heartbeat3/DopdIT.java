@@ -84,7 +84,7 @@ class DopdIT {
     shell(host, "mkdir -m 777 /run/mock; mount --bind /etc/ha.d/mock /usr/local/sbin");
     String path = "PATH=/usr/local/sbin:/usr/sbin:/usr/bin:/sbin:/bin";
     host.setDaemon(List.of("env", path, host.program().daemon(), "-f"));
-    if (host.program() == Program.JAVA) {
+    if (host.program() == Program.HEARTBEAT4J) {
       Path libexec = Program.HOME.toAbsolutePath().resolve("libexec");
       shell(host, "mount -t tmpfs -o mode=755 tmpfs " + DIRECTORY);
       host.run("cp", "-r", libexec + "/.", DIRECTORY).mustSucceed();
@@ -111,9 +111,9 @@ class DopdIT {
   }
 
   @ParameterizedTest
-  @Pairs({Pair.JC, Pair.JJ})
+  @Pairs({Pair.HEARTBEAT4J_PRIMARY, Pair.BOTH_HEARTBEAT4J})
   void requestsGetTheirOwnReplyAndTheExitCodesOfHeartbeat(Pair pair) {
-    try (Cluster cluster = start(pair, pair == Pair.JJ ? "netstring" : "classic")) {
+    try (Cluster cluster = start(pair, pair == Pair.BOTH_HEARTBEAT4J ? "netstring" : "classic")) {
       lateReplyDoesNotAnswerTheNextRequest(cluster, pair);
       shell(cluster.secondary, "rm /run/mock/calls /run/mock/code1 /run/mock/code2");
       exitCodesAreThoseOfHeartbeat(cluster);
@@ -133,7 +133,7 @@ class DopdIT {
 
     // Debian's replies carry no request id: two that disagree are a failure.
     String code = result(cluster, "second");
-    assertTrue(code.matches(pair == Pair.JJ ? "6" : "6|20"), code);
+    assertTrue(code.matches(pair == Pair.BOTH_HEARTBEAT4J ? "6" : "6|20"), code);
     assertEquals(4, outdate(host, "SECONDARY", "exit0"));
   }
 
@@ -170,10 +170,10 @@ class DopdIT {
 
   @Test
   void successIsReportedOnlyIfThePeerWasOutdated() {
-    try (Cluster cluster = start(Pair.JJ, "classic")) {
+    try (Cluster cluster = start(Pair.BOTH_HEARTBEAT4J, "classic")) {
       theOnlyCurrentCopyIsNeverOutdated(cluster);
       invalidNamesAreRejected(cluster);
-      lateReplyDoesNotAnswerTheNextRequest(cluster, Pair.JJ);
+      lateReplyDoesNotAnswerTheNextRequest(cluster, Pair.BOTH_HEARTBEAT4J);
       successWaitsForEveryVolume(cluster);
       deadPeerAndMissingDopdAreFailures(cluster);
     }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.live.heartbeat3.HandlerLog.Run;
+import heartbeat4j.live.lab.AcceptanceRow;
 import heartbeat4j.live.lab.Cluster;
 import heartbeat4j.live.lab.Interop;
 import heartbeat4j.live.lab.LabHost;
@@ -79,7 +80,7 @@ class HandlersIT {
       for (Run run : runs) {
         assertEquals(List.of("custom"), run.arguments());
         assertEquals(host.name(), run.get("HA_CURHOST"));
-        if (host.program() == Program.JAVA) {
+        if (host.program() == Program.HEARTBEAT4J) {
           assertEquals("true", run.get("HA_coredumps"));
         }
         assertTrue(run.get("HA_seq").matches("[0-9a-f]+"), run::toString);
@@ -92,7 +93,7 @@ class HandlersIT {
         }
       }
     }
-    Interop.record(38, cluster.lab.pair(), "ok");
+    Interop.recordPass(AcceptanceRow.FIFO_MESSAGE, cluster.lab.pair());
   }
 
   /** Heartbeat's handler repeats the request, which must not begin a second handover. */
@@ -150,7 +151,7 @@ class HandlersIT {
             .at();
     assertTrue(death.at() < start, death.at() + " is not before " + start);
     assertEquals(1, SvcLog.of(cluster.lab).count("secondary", "p", "start"));
-    Interop.record(39, cluster.lab.pair(), "ok");
+    Interop.recordPass(AcceptanceRow.STATUS_HANDLER, cluster.lab.pair());
   }
 
   /**

@@ -3,7 +3,8 @@ package heartbeat4j.live.heartbeat3;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.live.lab.CLog;
+import heartbeat4j.live.lab.AcceptanceRow;
+import heartbeat4j.live.lab.Heartbeat3Log;
 import heartbeat4j.live.lab.LabHost;
 import heartbeat4j.live.lab.LabTest;
 import heartbeat4j.live.lab.Pair;
@@ -93,7 +94,7 @@ class HaresourcesIT {
     rows.start();
     assertGroupsStarted(rows);
     addGroup(rows);
-    rows.assertClean(CLog.Tolerated.REFUSED_FILE);
+    rows.assertClean(Heartbeat3Log.Tolerated.REFUSED_FILE);
   }
 
   private static void refuseUnknownNode(RowCluster rows) {
@@ -114,14 +115,17 @@ class HaresourcesIT {
     rows.awaitMoves("both", "primary both start");
     rows.awaitMoves("s", "secondary s1 start");
     rows.awaitRscStatus("local", "local");
-    rows.record(32, rows.primary, "a wrong line is named with its number and all nodes");
+    rows.record(
+        AcceptanceRow.HARESOURCES_SYNTAX,
+        rows.primary,
+        "a wrong line is named with its number and all nodes");
     assertEquals("", rows.primary.log("wrong-script") + rows.secondary.log("wrong-script"));
-    rows.record(33, "ok");
+    rows.recordPass(AcceptanceRow.SCRIPT_SEARCH_ORDER);
     assertEquals(0, rows.calls("primary p2 start"));
     assertTrue(rows.calls("primary p2 status") > 0);
-    rows.record(35, "ok");
-    rows.record(36, rows.elapsedRemark());
-    rows.record(36, rows.primary, "independent groups start side by side");
+    rows.recordPass(AcceptanceRow.ALREADY_RUNNING);
+    rows.record(AcceptanceRow.SLOW_GROUPS, rows.elapsedRemark());
+    rows.record(AcceptanceRow.SLOW_GROUPS, rows.primary, "independent groups start side by side");
 
     List<String> notRunning = new ArrayList<>();
     for (int i = 0; i < STATUS.size(); i++) {
@@ -130,7 +134,7 @@ class HaresourcesIT {
       }
     }
     assertEquals(notRunning, rows.primary.log("text-starts").lines().toList());
-    rows.record(34, "ok");
+    rows.recordPass(AcceptanceRow.STATUS_TEXT);
   }
 
   private static void addGroup(RowCluster rows) {
@@ -142,6 +146,6 @@ class HaresourcesIT {
     rows.primary.command("hb_takeover", "all").mustSucceed();
     rows.await("new runs", () -> rows.primary.serves("new") && rows.runsOnce("new"));
     rows.awaitRscStatus("all", "none");
-    rows.record(37, "ok");
+    rows.recordPass(AcceptanceRow.GROUP_ADDED);
   }
 }

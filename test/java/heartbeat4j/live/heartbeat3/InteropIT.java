@@ -16,7 +16,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 class InteropIT {
   @Test
   void everyRowWasTestedWithEveryPair() {
-    LabCondition.need(Pair.CJ);
+    LabCondition.need(Pair.HEARTBEAT3_PRIMARY);
     assertEquals(List.of(), Interop.write());
   }
 }

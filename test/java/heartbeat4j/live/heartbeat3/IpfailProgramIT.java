@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import heartbeat4j.live.lab.CLog;
 import heartbeat4j.live.lab.Cluster;
+import heartbeat4j.live.lab.Heartbeat3Log;
 import heartbeat4j.live.lab.LabHost;
 import heartbeat4j.live.lab.LabTest;
 import heartbeat4j.live.lab.Pair;
@@ -84,7 +84,8 @@ class IpfailProgramIT {
       log.assertNeverOnTwoHosts();
       assertEquals(1, log.count("secondary", "p", "start"), cluster.lab::diagnostics);
       cluster.awaitRscStatus("none", "all");
-      CLog.assertClean(cluster.lab, CLog.Tolerated.LOSS, CLog.Tolerated.PING_NODE_BACK);
+      Heartbeat3Log.assertClean(
+          cluster.lab, Heartbeat3Log.Tolerated.LOSS, Heartbeat3Log.Tolerated.PING_NODE_BACK);
     }
   }
 
@@ -96,7 +97,7 @@ class IpfailProgramIT {
 
   /** Otherwise the program and the built-in ipfail would both move groups. */
   @ParameterizedTest
-  @Pairs({Pair.CJ})
+  @Pairs({Pair.HEARTBEAT3_PRIMARY})
   void theProgramMayNotSignOnWhereItsWorkIsBuiltIn(Pair pair) {
     try (Cluster cluster = running(pair, "respawn hacluster " + PROGRAM)) {
       LabHost ours = cluster.secondary;

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.ProductText;
 import heartbeat4j.live.lab.Await;
-import heartbeat4j.live.lab.CLog;
 import heartbeat4j.live.lab.Cluster;
+import heartbeat4j.live.lab.Heartbeat3Log;
 import heartbeat4j.live.lab.Lab;
 import heartbeat4j.live.lab.LabHost;
 import heartbeat4j.live.lab.LabTest;
@@ -26,7 +26,7 @@ class ObserveIT {
   private static final String UNICAST = "ucast eth0 198.51.100.5\nucast eth0 198.51.100.6\n";
 
   private static Lab lab(String media, String... names) {
-    Lab lab = Lab.up(Pair.CC, 1, names);
+    Lab lab = Lab.up(Pair.BOTH_HEARTBEAT3, 1, names);
     String config =
         """
                 logfile /var/log/ha-log
@@ -48,7 +48,7 @@ class ObserveIT {
   }
 
   private static void observe(LabHost host) {
-    host.run(Program.JAVA.command("heartbeat"), "--observe").mustSucceed();
+    host.run(Program.HEARTBEAT4J.command("heartbeat"), "--observe").mustSucceed();
   }
 
   private static String observerLog(LabHost host) {
@@ -56,7 +56,7 @@ class ObserveIT {
   }
 
   private static Shell.Output ha(LabHost host, String... words) {
-    List<String> command = new ArrayList<>(List.of(Program.JAVA.command("ha")));
+    List<String> command = new ArrayList<>(List.of(Program.HEARTBEAT4J.command("ha")));
     command.addAll(List.of(words));
     return host.run(command.toArray(String[]::new));
   }
@@ -89,7 +89,7 @@ class ObserveIT {
   }
 
   private static void assertUndisturbed(LabHost node) {
-    CLog.assertClean(node, CLog.Tolerated.LOSS);
+    Heartbeat3Log.assertClean(node, Heartbeat3Log.Tolerated.LOSS);
     String sockets = node.run("ss", "-Hlnup", "sport", "=", ":694").text();
     assertTrue(sockets.contains("heartbeat"), sockets);
     assertTrue(!sockets.contains("java"), sockets);
@@ -138,7 +138,7 @@ class ObserveIT {
     awaitRscStatus(lab, "local", "local");
     awaitLogged(lab, third, "why: auto_failback on: preferred node primary is available again");
 
-    primary.run(Program.C.daemon(), "-k").mustSucceed();
+    primary.run(Program.HEARTBEAT3.daemon(), "-k").mustSucceed();
     awaitLogged(lab, secondary, "after primary's shutdown notice; heartbeat4j: at once");
     Await.until(
         "the observer on third expects the groups on secondary",
@@ -197,13 +197,13 @@ class ObserveIT {
   void observerIsStartedQueriedAndStoppedWithoutADaemon() {
     try (Lab lab = lab(BROADCAST, "primary", "secondary")) {
       LabHost primary = lab.host("primary");
-      String heartbeat = Program.JAVA.command("heartbeat");
+      String heartbeat = Program.HEARTBEAT4J.command("heartbeat");
       assertEquals(3, primary.run(heartbeat, "--observe", "-s").exit());
       observe(primary);
 
       assertEquals(0, primary.run(heartbeat, "--observe", "-s").exit());
       assertEquals(3, primary.run(heartbeat, "-s").exit(), "no daemon runs");
-      Shell.Output standby = primary.run(Program.JAVA.command("hb_standby"));
+      Shell.Output standby = primary.run(Program.HEARTBEAT4J.command("hb_standby"));
       assertEquals(1, standby.exit(), standby::text);
       awaitLogged(lab, primary, "No heartbeats are received: comparison is suspended.");
 
@@ -223,7 +223,7 @@ class ObserveIT {
                   "setpriv",
                   "--bounding-set=-net_raw",
                   "--inh-caps=-net_raw",
-                  Program.JAVA.command("heartbeat"),
+                  Program.HEARTBEAT4J.command("heartbeat"),
                   "--observe",
                   "-f");
 

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.live.lab.CLog;
 import heartbeat4j.live.lab.Cluster;
+import heartbeat4j.live.lab.Heartbeat3Log;
 import heartbeat4j.live.lab.LabHost;
 import heartbeat4j.live.lab.LabTest;
 import heartbeat4j.live.lab.Pair;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class ProgramChangeIT {
   @Test
   void uuidAndGenerationSurviveProgramChangesKillsAndPowerCuts() {
-    try (Cluster cluster = Cluster.build(Pair.CC, "off", 1).startAndAwaitGroups()) {
+    try (Cluster cluster = Cluster.build(Pair.BOTH_HEARTBEAT3, "off", 1).startAndAwaitGroups()) {
       changeProgramsToAndFro(cluster);
     }
   }
@@ -34,16 +34,16 @@ class ProgramChangeIT {
     changing.command("heartbeat", "-k").mustSucceed();
     cluster.awaitAll(cluster.secondary);
     changing.useDefaultPriority();
-    changing.install(Program.JAVA);
+    changing.install(Program.HEARTBEAT4J);
     generation = rejoin(cluster, generation);
 
     changing.kill();
-    changing.install(Program.C);
+    changing.install(Program.HEARTBEAT3);
     generation = rejoin(cluster, generation);
 
     changing.powerCut();
     changing.powerOn();
-    changing.install(Program.JAVA);
+    changing.install(Program.HEARTBEAT4J);
     generation = rejoin(cluster, generation);
 
     changing.kill();
@@ -51,7 +51,7 @@ class ProgramChangeIT {
 
     assertArrayEquals(uuid, changing.bytes("lib/hb_uuid"));
     assertFalse(cluster.secondary.log("ha-log").contains("changed its uuid"));
-    CLog.assertClean(cluster.secondary);
+    Heartbeat3Log.assertClean(cluster.secondary);
   }
 
   /** Returns the generation, which must be the next one. */

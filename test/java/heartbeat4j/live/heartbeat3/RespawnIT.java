@@ -2,6 +2,7 @@ package heartbeat4j.live.heartbeat3;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import heartbeat4j.live.lab.AcceptanceRow;
 import heartbeat4j.live.lab.Cluster;
 import heartbeat4j.live.lab.Interop;
 import heartbeat4j.live.lab.LabHost;
@@ -18,7 +19,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 /** Programs of respawn lines under either daemon. */
 @LabTest
 class RespawnIT {
-  private static final int ROW = 44;
   private static final String PROGRAM =
       """
             #!/bin/sh
@@ -62,7 +62,7 @@ class RespawnIT {
         killedProgramIsRestarted(cluster, host);
       }
       programEndsWithTheDaemon(cluster.primary);
-      Interop.record(ROW, pair, "ok");
+      Interop.recordPass(AcceptanceRow.RESPAWN, pair);
     }
   }
 

@@ -50,7 +50,7 @@ class SanityCheckIT {
   @Test
   void heartbeatsOwnCheckFindsNothingWrong() {
     // Our daemon with the files of Heartbeat's package.
-    try (Lab lab = Lab.up(Pair.JC, 1, "alice")) {
+    try (Lab lab = Lab.up(Pair.HEARTBEAT4J_PRIMARY, 1, "alice")) {
       LabHost host = lab.host("alice");
       String home = Program.HOME.toAbsolutePath().toString();
       host.run("sh", "-e", "-c", PREPARE, "sh", home).mustSucceed();

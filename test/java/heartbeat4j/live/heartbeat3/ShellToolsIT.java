@@ -21,7 +21,7 @@ class ShellToolsIT {
 
   @Test
   void toolsAndShellFunctionsOfHeartbeatWorkOnOurNode() {
-    try (Cluster cluster = Cluster.build(Pair.CJ, "off", 1)) {
+    try (Cluster cluster = Cluster.build(Pair.HEARTBEAT3_PRIMARY, "off", 1)) {
       LabHost ours = cluster.secondary;
       for (LabHost host : cluster.lab.hosts()) {
         HandlerLog.install(host, "reply");

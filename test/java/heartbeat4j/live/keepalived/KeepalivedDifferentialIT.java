@@ -53,8 +53,8 @@ class KeepalivedDifferentialIT {
     VrrpSetup setup = VrrpSetup.draw(random);
     List<VrrpEvent> events = VrrpEvent.draw(random, setup);
     ImportResult.Ready result = runImport(setup);
-    try (Lab keepalived = Lab.up(Pair.JJ, 2, "alice", "bob");
-        Lab heartbeat = Lab.up(Pair.JJ, 2, "alice", "bob")) {
+    try (Lab keepalived = Lab.up(Pair.BOTH_HEARTBEAT4J, 2, "alice", "bob");
+        Lab heartbeat = Lab.up(Pair.BOTH_HEARTBEAT4J, 2, "alice", "bob")) {
       List<VrrpHost> original =
           keepalived.hosts().stream().map(it -> installKeepalived(it, setup)).toList();
       List<VrrpHost> imported =

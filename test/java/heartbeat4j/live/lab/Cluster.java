@@ -43,7 +43,7 @@ public final class Cluster implements AutoCloseable {
 
   /** Builds hosts that run systemd; the caller starts the units that it needs. */
   public static Cluster withSystemd(String failback, String... moreLines) {
-    Lab lab = Lab.withSystemd(Pair.JJ, "primary", "secondary");
+    Lab lab = Lab.withSystemd(Pair.BOTH_HEARTBEAT4J, "primary", "secondary");
     return on(lab, failback, 1, moreLines);
   }
 
@@ -52,7 +52,7 @@ public final class Cluster implements AutoCloseable {
    * commands have the same paths with either package.
    */
   public static Cluster withPackage(String failback, String... moreLines) {
-    Lab lab = Lab.withOwnSystem(Pair.CC, "primary", "secondary");
+    Lab lab = Lab.withOwnSystem(Pair.BOTH_HEARTBEAT3, "primary", "secondary");
     Cluster cluster = on(lab, failback, 1, moreLines);
     lab.hosts().forEach(LabHost::useDefaultPriority);
     return cluster;
@@ -65,7 +65,7 @@ public final class Cluster implements AutoCloseable {
     String config = config(failback, media) + String.join("\n", moreLines) + "\n";
     for (LabHost host : cluster.lab.hosts()) {
       // Tests move groups more often than flap damping allows.
-      boolean moves = failback.equals("on") && host.program() == Program.JAVA;
+      boolean moves = failback.equals("on") && host.program() == Program.HEARTBEAT4J;
       boolean own = config.contains("flap_damping");
       String damping = moves && !own ? "flap_damping off\n" : "";
       host.writeHaCf(config + damping);
@@ -119,8 +119,8 @@ public final class Cluster implements AutoCloseable {
         "each holds its own group",
         () ->
             doesEachHoldItsOwnGroup()
-                || CLog.corruptedMessages(primary) > 0
-                || CLog.corruptedMessages(secondary) > 0);
+                || Heartbeat3Log.corruptedMessages(primary) > 0
+                || Heartbeat3Log.corruptedMessages(secondary) > 0);
     return doesEachHoldItsOwnGroup();
   }
 
@@ -156,7 +156,7 @@ public final class Cluster implements AutoCloseable {
   }
 
   boolean java() {
-    return lab.pair() == Pair.JJ;
+    return lab.pair() == Pair.BOTH_HEARTBEAT4J;
   }
 
   /** Waits until both nodes have settled on these answers of cl_status rscstatus. */
@@ -170,7 +170,7 @@ public final class Cluster implements AutoCloseable {
   public void awaitAll(LabHost host) {
     lab.await(
         host.name() + " holds all",
-        () -> host.rscStatus().equals("all") || CLog.corruptedMessages(host) > 0);
+        () -> host.rscStatus().equals("all") || Heartbeat3Log.corruptedMessages(host) > 0);
     if (!host.rscStatus().equals("all")) {
       throw new ScenarioRetry.LostScriptMessage(host.name() + " holds all", lab.diagnostics());
     }

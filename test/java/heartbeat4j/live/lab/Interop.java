@@ -6,12 +6,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The interoperability table: a line for each {@link AcceptanceRow}, a column for each {@link
@@ -28,23 +30,27 @@ public final class Interop {
       restore(Boolean.getBoolean("interop.resume") ? readCells() : "");
 
   /** The remarks by row and pair; several tests may contribute to one cell. */
-  private final Map<Integer, Map<Pair, List<String>>> cells = new TreeMap<>();
+  private final Map<AcceptanceRow, Map<Pair, List<String>>> cells = new TreeMap<>();
 
   /**
    * Fills a cell, after the test has verified its row.
    *
-   * @param remark "ok", "ok 2.9 s", "ok, better: what J does better" or "n/a: reason"
+   * @param remark "ok", "ok 2.9 s", "ok, better: what heartbeat4j does better" or "n/a: reason"
    */
-  public static synchronized void record(int row, Pair pair, String remark) {
+  public static synchronized void record(AcceptanceRow row, Pair pair, String remark) {
     OF_THIS_RUN.fill(row, pair, remark);
     writeFile(CELLS, OF_THIS_RUN.save());
   }
 
-  /** Writes and prints the table; returns the empty cells, such as "row 8 CJ". */
+  public static void recordPass(AcceptanceRow row, Pair pair) {
+    record(row, pair, "ok");
+  }
+
+  /** Writes and prints the table; returns the empty cells, such as "FENCING BOTH_HEARTBEAT4J". */
   public static List<String> write() {
     OF_THIS_RUN.fillMixed();
     String text = OF_THIS_RUN.text();
-    System.out.println("Heartbeat 3.0.6 (C) and heartbeat4j (J), primary first:\n" + text);
+    System.out.println("Interoperability of Heartbeat 3.0.6 and heartbeat4j:\n" + text);
     writeFile(FILE, text);
     return OF_THIS_RUN.emptyCells();
   }
@@ -71,7 +77,7 @@ public final class Interop {
     Interop table = new Interop();
     for (String line : saved.lines().toList()) {
       String[] fields = line.split(" ", 3);
-      table.fill(Integer.parseInt(fields[0]), Pair.valueOf(fields[1]), fields[2]);
+      table.fill(AcceptanceRow.valueOf(fields[0]), Pair.valueOf(fields[1]), fields[2]);
     }
     return table;
   }
@@ -79,20 +85,17 @@ public final class Interop {
   /** Returns a line with the row, the pair and the text of each remark. */
   synchronized String save() {
     StringBuilder saved = new StringBuilder();
-    for (int row : cells.keySet()) {
+    for (AcceptanceRow row : cells.keySet()) {
       for (Pair pair : Pair.values()) {
         for (String remark : remarks(row, pair)) {
-          saved.append("%d %s %s\n".formatted(row, pair, remark));
+          saved.append("%s %s %s\n".formatted(row, pair, remark));
         }
       }
     }
     return saved.toString();
   }
 
-  synchronized void fill(int row, Pair pair, String remark) {
-    if (row < 1 || row > AcceptanceRow.ALL.size()) {
-      throw new IllegalArgumentException("there is no acceptance row " + row);
-    }
+  synchronized void fill(AcceptanceRow row, Pair pair, String remark) {
     if (!remark.matches("ok( \\d.*)?|(ok, better|n/a): .+")) {
       throw new IllegalArgumentException("not a remark for the table: " + remark);
     }
@@ -106,26 +109,27 @@ public final class Interop {
   }
 
   /**
-   * Fills the summary row: a mixed pair passes if the first twenty rows, whose tests also check C's
-   * log, are filled.
+   * Fills the summary row: a mixed pair passes if the first twenty rows, whose tests also check
+   * Heartbeat 3's log, are filled.
    */
   synchronized void fillMixed() {
-    int last = AcceptanceRow.ALL.size();
+    Set<AcceptanceRow> required =
+        EnumSet.range(AcceptanceRow.COLD_START_OF_BOTH, AcceptanceRow.SHUTDOWN_OF_BOTH);
     for (Pair pair : Pair.values()) {
       if (!pair.isMixed()) {
-        fill(last, pair, "n/a: both run the same program");
-      } else if (IntStream.rangeClosed(1, 20).noneMatch(r -> remarks(r, pair).isEmpty())) {
-        fill(last, pair, "ok");
+        fill(AcceptanceRow.MIXED_PAIR, pair, "n/a: both run the same program");
+      } else if (required.stream().noneMatch(r -> remarks(r, pair).isEmpty())) {
+        fill(AcceptanceRow.MIXED_PAIR, pair, "ok");
       }
     }
   }
 
   synchronized List<String> emptyCells() {
     List<String> empty = new ArrayList<>();
-    for (int row = 1; row <= AcceptanceRow.ALL.size(); row++) {
+    for (AcceptanceRow row : AcceptanceRow.values()) {
       for (Pair pair : Pair.values()) {
         if (remarks(row, pair).isEmpty()) {
-          empty.add("row " + row + " " + pair);
+          empty.add(row + " " + pair);
         }
       }
     }
@@ -134,8 +138,9 @@ public final class Interop {
 
   /** A line for each row, and below it the remarks that do not fit into a cell. */
   synchronized String text() {
-    StringBuilder text = new StringBuilder(line("", List.of("CC", "CJ", "JC", "JJ"), ""));
-    for (int row = 1; row <= AcceptanceRow.ALL.size(); row++) {
+    List<String> headings = Stream.of(Pair.values()).map(Pair::name).toList();
+    StringBuilder text = new StringBuilder(line("", headings, ""));
+    for (AcceptanceRow row : AcceptanceRow.values()) {
       List<String> verdicts = new ArrayList<>();
       Map<String, List<Pair>> reasons = new LinkedHashMap<>();
       for (Pair pair : Pair.values()) {
@@ -146,13 +151,13 @@ public final class Interop {
             .map(r -> r.substring(r.indexOf(": ") + 2))
             .forEach(r -> reasons.computeIfAbsent(r, _ -> new ArrayList<>()).add(pair));
       }
-      text.append(line(Integer.toString(row), verdicts, AcceptanceRow.ALL.get(row - 1)));
+      text.append(line(Integer.toString(row.number()), verdicts, row.description()));
       reasons.forEach((reason, pairs) -> text.append(footnote(pairs, reason)));
     }
     return text.toString();
   }
 
-  private List<String> remarks(int row, Pair pair) {
+  private List<String> remarks(AcceptanceRow row, Pair pair) {
     return cells.getOrDefault(row, Map.of()).getOrDefault(pair, List.of());
   }
 
@@ -166,7 +171,7 @@ public final class Interop {
   }
 
   private static String line(String row, List<String> cells, String what) {
-    String columns = cells.stream().map("%-12s"::formatted).collect(Collectors.joining(" | "));
+    String columns = cells.stream().map("%-19s"::formatted).collect(Collectors.joining(" | "));
     return "%2s | %s | %s\n".formatted(row, columns, what);
   }
 

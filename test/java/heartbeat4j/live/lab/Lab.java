@@ -119,7 +119,7 @@ public final class Lab implements AutoCloseable {
   /** Hosts that boot the Debian system in that archive, and share the disk /dev/sdb1. */
   public static Lab withImage(Path archive, String... names) {
     return withSystemd(
-        Pair.JJ,
+        Pair.BOTH_HEARTBEAT4J,
         Map.of(
             "LAB_INIT",
             "systemd",
@@ -139,7 +139,8 @@ public final class Lab implements AutoCloseable {
 
   /** Like {@link #build}, with a {@code SharedDisk}, and local disks that a shortage can freeze. */
   public static Lab withOwnDisks(String... names) {
-    return build(Pair.JJ, 1, Map.of("LAB_DISK", "own", "LAB_SHARED_DISK", "on"), names);
+    return build(
+        Pair.BOTH_HEARTBEAT4J, 1, Map.of("LAB_DISK", "own", "LAB_SHARED_DISK", "on"), names);
   }
 
   private static Lab build(Pair pair, int links, Map<String, String> options, String... names) {
@@ -253,7 +254,7 @@ public final class Lab implements AutoCloseable {
   }
 
   boolean hasHeartbeat3LostAMessage() {
-    return hosts.stream().anyMatch(host -> CLog.corruptedMessages(host) > 0);
+    return hosts.stream().anyMatch(host -> Heartbeat3Log.corruptedMessages(host) > 0);
   }
 
   /** The state and the latest log lines of all hosts, for failure messages. */

@@ -51,7 +51,10 @@ public final class LabHost {
 
   /** Writes an ha.cf with which the daemons of other labs cannot starve this host's daemon. */
   public void writeHaCf(String text) {
-    write("ha.d/ha.cf", "rw-r--r--", program == Program.C ? text + HEARTBEAT3_PRIORITY : text);
+    write(
+        "ha.d/ha.cf",
+        "rw-r--r--",
+        program == Program.HEARTBEAT3 ? text + HEARTBEAT3_PRIORITY : text);
   }
 
   /** For a host that will change to heartbeat4j, which would otherwise starve other labs. */
@@ -316,7 +319,7 @@ public final class LabHost {
 
   private String clStatus(String... query) {
     // Prefer Debian's cl_status: tests poll often, and it costs a hundredth of a JVM start.
-    Program implementation = Program.C.isInstalled() ? Program.C : program;
+    Program implementation = Program.HEARTBEAT3.isInstalled() ? Program.HEARTBEAT3 : program;
     List<String> words = new ArrayList<>(List.of(implementation.command("cl_status")));
     words.addAll(List.of(query));
     return run(words.toArray(String[]::new)).line();

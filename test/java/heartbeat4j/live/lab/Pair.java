@@ -3,14 +3,14 @@ package heartbeat4j.live.lab;
 import java.nio.file.Path;
 
 /**
- * The implementations on the two hosts, primary first: C is Heartbeat 3.0.6, J is heartbeat4j. CC
- * runs no code of this project; it is the control which shows that a test describes Heartbeat 3.
+ * The implementations on the two hosts. {@link #BOTH_HEARTBEAT3} runs no code of this project; it
+ * is the control which shows that a test describes Heartbeat 3.
  */
 public enum Pair {
-  CC(Program.C, Program.C),
-  CJ(Program.C, Program.JAVA),
-  JC(Program.JAVA, Program.C),
-  JJ(Program.JAVA, Program.JAVA);
+  BOTH_HEARTBEAT3(Program.HEARTBEAT3, Program.HEARTBEAT3),
+  HEARTBEAT3_PRIMARY(Program.HEARTBEAT3, Program.HEARTBEAT4J),
+  HEARTBEAT4J_PRIMARY(Program.HEARTBEAT4J, Program.HEARTBEAT3),
+  BOTH_HEARTBEAT4J(Program.HEARTBEAT4J, Program.HEARTBEAT4J);
 
   private final Program first;
   private final Program other;
@@ -22,8 +22,8 @@ public enum Pair {
 
   public static Pair underTest() {
     return switch (Program.underTest()) {
-      case JAVA -> JJ;
-      case C -> CC;
+      case HEARTBEAT4J -> BOTH_HEARTBEAT4J;
+      case HEARTBEAT3 -> BOTH_HEARTBEAT3;
     };
   }
 
@@ -38,10 +38,10 @@ public enum Pair {
 
   /** A mixed pair uses Heartbeat 3's /etc/ha.d, which must work unchanged for both. */
   Path etc() {
-    return isMixed() ? Program.C.etc() : first.etc();
+    return isMixed() ? Program.HEARTBEAT3.etc() : first.etc();
   }
 
   Path commands() {
-    return isMixed() ? Program.C.commands() : first.commands();
+    return isMixed() ? Program.HEARTBEAT3.commands() : first.commands();
   }
 }

@@ -16,7 +16,9 @@ import org.junit.jupiter.params.support.ParameterDeclarations;
 @Retention(RetentionPolicy.RUNTIME)
 @ArgumentsSource(Pairs.Provider.class)
 public @interface Pairs {
-  Pair[] value() default {Pair.CC, Pair.CJ, Pair.JC, Pair.JJ};
+  Pair[] value() default {
+    Pair.BOTH_HEARTBEAT3, Pair.HEARTBEAT3_PRIMARY, Pair.HEARTBEAT4J_PRIMARY, Pair.BOTH_HEARTBEAT4J
+  };
 
   /** Supplies the pairs to JUnit. */
   final class Provider extends AnnotationBasedArgumentsProvider<Pairs> {

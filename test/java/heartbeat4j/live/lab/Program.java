@@ -6,13 +6,13 @@ import java.util.List;
 
 /** The implementation under test: heartbeat4j as built, or Debian's Heartbeat 3 as the control. */
 public enum Program {
-  JAVA,
-  C;
+  HEARTBEAT4J,
+  HEARTBEAT3;
 
   public static final Path HOME = Path.of(System.getProperty("heartbeat.home", "target/heartbeat"));
 
   public static Program underTest() {
-    return valueOf(System.getProperty("lab.program", "JAVA"));
+    return valueOf(System.getProperty("lab.program", "HEARTBEAT4J"));
   }
 
   public String daemon() {
@@ -22,8 +22,8 @@ public enum Program {
   /** The full path of one of the commands that both programs have. */
   public String command(String name) {
     return switch (this) {
-      case JAVA -> HOME.toAbsolutePath().resolve("bin").resolve(name).toString();
-      case C ->
+      case HEARTBEAT4J -> HOME.toAbsolutePath().resolve("bin").resolve(name).toString();
+      case HEARTBEAT3 ->
           switch (name) {
             case "heartbeat" -> "/usr/libexec/heartbeat/heartbeat";
             case "cl_status" -> "/usr/bin/cl_status";
@@ -35,8 +35,8 @@ public enum Program {
   /** What a fresh installation puts into /etc/ha.d. */
   public Path etc() {
     return switch (this) {
-      case JAVA -> HOME.toAbsolutePath().resolve("etc/ha.d");
-      case C -> Path.of("/etc/ha.d");
+      case HEARTBEAT4J -> HOME.toAbsolutePath().resolve("etc/ha.d");
+      case HEARTBEAT3 -> Path.of("/etc/ha.d");
     };
   }
 
@@ -59,8 +59,8 @@ public enum Program {
 
   String remedy() {
     return switch (this) {
-      case JAVA -> "no " + daemon() + "; build it with: mvn package";
-      case C -> "no " + daemon() + "; install the Debian package heartbeat";
+      case HEARTBEAT4J -> "no " + daemon() + "; build it with: mvn package";
+      case HEARTBEAT3 -> "no " + daemon() + "; install the Debian package heartbeat";
     };
   }
 }

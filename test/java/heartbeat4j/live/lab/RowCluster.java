@@ -30,7 +30,7 @@ public final class RowCluster implements AutoCloseable {
   public final LabHost primary;
   public final LabHost secondary;
   private final Cluster cluster;
-  private final Map<Integer, List<String>> remarks = new TreeMap<>();
+  private final Map<AcceptanceRow, List<String>> remarks = new TreeMap<>();
 
   /** When each host last lost power; earlier log lines of that host are ignored. */
   private final Map<String, Double> powerCutAt = new TreeMap<>();
@@ -204,7 +204,9 @@ public final class RowCluster implements AutoCloseable {
         });
   }
 
-  /** After this time, a wait is attributed to a message that C has lost, if there is one. */
+  /**
+   * After this time, a wait is attributed to a message that Heartbeat 3 has lost, if there is one.
+   */
   private static final long LOST_AFTER = Duration.ofSeconds(25).toNanos();
 
   /** Waits until both have settled on these answers of cl_status rscstatus. */
@@ -271,19 +273,23 @@ public final class RowCluster implements AutoCloseable {
     return cluster.owners(service).size() == 1;
   }
 
-  public void record(int row, String remark) {
+  public void recordPass(AcceptanceRow row) {
+    record(row, "ok");
+  }
+
+  public void record(AcceptanceRow row, String remark) {
     remarks.computeIfAbsent(row, _ -> new ArrayList<>()).add(remark);
   }
 
-  /** Records a row in which heartbeat4j, if it is the deciding node, improves on C. */
-  public void record(int row, LabHost decidingHost, String better) {
-    record(row, decidingHost.program() == Program.JAVA ? "ok, better: " + better : "ok");
+  /** Records a row in which heartbeat4j, if it is the deciding node, improves on Heartbeat 3. */
+  public void record(AcceptanceRow row, LabHost decidingHost, String better) {
+    record(row, decidingHost.program() == Program.HEARTBEAT4J ? "ok, better: " + better : "ok");
   }
 
-  /** Asserts that no service ever ran on two hosts and that C logged no complaint. */
-  public void assertClean(CLog.Tolerated... tolerated) {
+  /** Asserts that no service ever ran on two hosts and that Heartbeat 3 logged no complaint. */
+  public void assertClean(Heartbeat3Log.Tolerated... tolerated) {
     SvcLog.of(lab).assertNeverOnTwoHosts();
-    CLog.assertClean(lab, tolerated);
+    Heartbeat3Log.assertClean(lab, tolerated);
   }
 
   @Override

@@ -147,7 +147,7 @@ public final class Sandbox implements AutoCloseable {
   }
 
   public Shell.Output command(String name, String... arguments) {
-    List<String> words = new ArrayList<>(List.of(Program.JAVA.command(name)));
+    List<String> words = new ArrayList<>(List.of(Program.HEARTBEAT4J.command(name)));
     words.addAll(List.of(arguments));
     return Shell.run(environment, words);
   }

@@ -70,10 +70,10 @@ class ScenarioRetryTest {
     }
 
     @ParameterizedTest
-    @Pairs({Pair.CJ, Pair.CC})
+    @Pairs({Pair.HEARTBEAT3_PRIMARY, Pair.BOTH_HEARTBEAT3})
     void parameterized(Pair pair) {
       plain();
-      assertEquals(Program.C, pair.of(0));
+      assertEquals(Program.HEARTBEAT3, pair.of(0));
     }
   }
 

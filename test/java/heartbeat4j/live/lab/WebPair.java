@@ -32,14 +32,14 @@ public final class WebPair implements AutoCloseable {
   }
 
   public static WebPair up() {
-    LabCondition.need(Pair.JJ);
+    LabCondition.need(Pair.BOTH_HEARTBEAT4J);
     LabCondition.need("nginx", "nginx");
     return build();
   }
 
   /** As {@link #up}, outside a test. */
   public static WebPair build() {
-    WebPair pair = new WebPair(Lab.build(Pair.JJ, 2, "alice", "bob"));
+    WebPair pair = new WebPair(Lab.build(Pair.BOTH_HEARTBEAT4J, 2, "alice", "bob"));
     try {
       pair.lab.hosts().forEach(pair::serve);
       return pair;

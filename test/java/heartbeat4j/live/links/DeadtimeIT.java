@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class DeadtimeIT {
   @Test
   void eachNodeTimesOutAfterItsAdvertisedDeadtime() {
-    try (Cluster cluster = Cluster.build(Pair.CJ, "off", 1)) {
+    try (Cluster cluster = Cluster.build(Pair.HEARTBEAT3_PRIMARY, "off", 1)) {
       LabHost c = cluster.primary;
       LabHost java = cluster.secondary;
       c.writeHaCf(config(12));

@@ -27,7 +27,7 @@ class DroppedFragmentsIT {
         IntStream.range(130, 190)
             .mapToObj("primary 198.51.100.%d/24/eth0\n"::formatted)
             .collect(Collectors.joining("", Cluster.RESOURCES, ""));
-    try (Cluster cluster = Cluster.build(Pair.JJ, "off", 1, "deadtime 10")) {
+    try (Cluster cluster = Cluster.build(Pair.BOTH_HEARTBEAT4J, "off", 1, "deadtime 10")) {
       for (LabHost host : cluster.lab.hosts()) {
         host.run("nft", RULES).mustSucceed();
         host.write("ha.d/haresources", "rw-r--r--", lines);

@@ -31,7 +31,7 @@ class FloodIT {
 
   @Test
   void floodOfHostilePacketsChangesNothingAndCostsNoHeartbeat() {
-    try (Cluster cluster = Cluster.running(Pair.CJ, "off")) {
+    try (Cluster cluster = Cluster.running(Pair.HEARTBEAT3_PRIMARY, "off")) {
       LabHost flooded = cluster.secondary;
       String pid = cluster.lab.script("daemon", flooded.name()).mustSucceed().line();
       List<String> before = SvcLog.of(cluster.lab).completedCalls();

@@ -3,8 +3,8 @@ package heartbeat4j.live.links;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import heartbeat4j.ProductText;
-import heartbeat4j.live.lab.CLog;
 import heartbeat4j.live.lab.Cluster;
+import heartbeat4j.live.lab.Heartbeat3Log;
 import heartbeat4j.live.lab.LabHost;
 import heartbeat4j.live.lab.LabTest;
 import heartbeat4j.live.lab.Pair;
@@ -29,7 +29,7 @@ class KeyChangeIT {
   }
 
   @ParameterizedTest
-  @Pairs({Pair.CJ, Pair.JC})
+  @Pairs({Pair.HEARTBEAT3_PRIMARY, Pair.HEARTBEAT4J_PRIMARY})
   void methodAndSecretAreChangedNodeByNodeWithoutAFailover(Pair pair) {
     try (Cluster cluster = Cluster.build(pair, "off", 1, "deadtime 10", "warntime 9")) {
       TestMessages messages = TestMessages.on(cluster.lab);
@@ -52,7 +52,7 @@ class KeyChangeIT {
     }
 
     assertNobodyDied(cluster);
-    CLog.assertClean(cluster.lab);
+    Heartbeat3Log.assertClean(cluster.lab);
   }
 
   /** Between the two reloads a C node rejects its peer's packets, whichever program sent them. */
@@ -69,7 +69,8 @@ class KeyChangeIT {
     sendFromEach(cluster, messages);
 
     assertNobodyDied(cluster);
-    CLog.assertClean(cluster.lab, CLog.Tolerated.LOSS, CLog.Tolerated.KEYS);
+    Heartbeat3Log.assertClean(
+        cluster.lab, Heartbeat3Log.Tolerated.LOSS, Heartbeat3Log.Tolerated.KEYS);
   }
 
   private static void sendFromEach(Cluster cluster, TestMessages messages) {

@@ -28,7 +28,7 @@ class LateInterfaceIT {
   /** Heartbeats go over eth1, addresses belong to eth0. */
   @Test
   void aGroupStartsWhenTheInterfaceOfItsAddressAppears() {
-    try (Cluster cluster = Cluster.build(Pair.JJ, "off", 2)) {
+    try (Cluster cluster = Cluster.build(Pair.BOTH_HEARTBEAT4J, "off", 2)) {
       for (LabHost host : cluster.lab.hosts()) {
         String config = host.read("ha.d/ha.cf").replace("bcast eth0 eth1", "bcast eth1");
         host.write("ha.d/ha.cf", "rw-r--r--", config);
@@ -56,7 +56,7 @@ class LateInterfaceIT {
   @ParameterizedTest
   @ValueSource(strings = {"absent", "bare"})
   void aNodeJoinsWhenItsOnlyInterfaceBecomesUsable(String state) {
-    try (Cluster cluster = Cluster.build(Pair.JJ, "off", 1)) {
+    try (Cluster cluster = Cluster.build(Pair.BOTH_HEARTBEAT4J, "off", 1)) {
       LabHost late = cluster.primary;
       if (state.equals("absent")) {
         late.removeInterface("eth0");
@@ -84,7 +84,8 @@ class LateInterfaceIT {
   @Test
   void anInterfaceThatIsRenamedTakesItsAddressAlong() {
     try (Cluster cluster =
-        Cluster.build(Pair.JJ, "off", 2, "track_interface off").startAndAwaitGroups()) {
+        Cluster.build(Pair.BOTH_HEARTBEAT4J, "off", 2, "track_interface off")
+            .startAndAwaitGroups()) {
       // It has to be set down for that, for which the group would leave the node.
       rename(cluster.primary, "eth0", "wan0");
       cluster.lab.await(
@@ -106,7 +107,8 @@ class LateInterfaceIT {
   @Test
   void linkAndAddressFollowTheirInterfaceIntoABridgeAndBack() {
     try (Cluster cluster =
-        Cluster.build(Pair.JJ, "off", 2, "track_interface off").startAndAwaitGroups()) {
+        Cluster.build(Pair.BOTH_HEARTBEAT4J, "off", 2, "track_interface off")
+            .startAndAwaitGroups()) {
       LabHost host = cluster.primary;
       ip(host, "link", "add", "br0", "up", "type", "bridge");
 

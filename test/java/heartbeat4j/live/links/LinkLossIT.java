@@ -5,7 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.ProductText;
-import heartbeat4j.live.lab.CLog;
+import heartbeat4j.live.lab.AcceptanceRow;
+import heartbeat4j.live.lab.Heartbeat3Log;
 import heartbeat4j.live.lab.LabHost;
 import heartbeat4j.live.lab.LabTest;
 import heartbeat4j.live.lab.Pair;
@@ -25,7 +26,7 @@ class LinkLossIT {
         rows -> {
           TestMessages messages = TestMessages.on(rows.lab);
           rows.coldStart();
-          if (pair == Pair.CJ) {
+          if (pair == Pair.HEARTBEAT3_PRIMARY) {
             messagesArriveOnceOverTwoLinksAndOverOne(rows, messages);
           }
           losingOneLinkMovesNothing(rows);
@@ -76,8 +77,8 @@ class LinkLossIT {
     rows.awaitRscStatus("local", "local");
     rows.assertMoved(0);
     // What the lost link should have brought comes late by the other one.
-    rows.assertClean(CLog.Tolerated.LOSS);
-    rows.record(45, "ok");
+    rows.assertClean(Heartbeat3Log.Tolerated.LOSS);
+    rows.recordPass(AcceptanceRow.LINK_LOSS);
   }
 
   private static void awaitLink(RowCluster rows, LabHost host, String link, String state) {

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.ProductText;
-import heartbeat4j.live.lab.CLog;
 import heartbeat4j.live.lab.Cluster;
+import heartbeat4j.live.lab.Heartbeat3Log;
 import heartbeat4j.live.lab.LabHost;
 import heartbeat4j.live.lab.LabTest;
 import heartbeat4j.live.lab.Pair;
@@ -22,15 +22,15 @@ class LossIT {
   private static final long UNACKNOWLEDGED_MAX = 250;
 
   @ParameterizedTest
-  @Pairs({Pair.CJ, Pair.JC})
+  @Pairs({Pair.HEARTBEAT3_PRIMARY, Pair.HEARTBEAT4J_PRIMARY})
   void everyMessageArrivesOnceThoughUpToHalfOfThePacketsAreLost(Pair pair) {
     // Deadtime spans thirty heartbeats, which are unlikely to be all lost at 50 % packet loss.
     try (Cluster cluster = Cluster.build(pair, "off", 1, "deadtime 6", "warntime 5")) {
       TestMessages messages = TestMessages.on(cluster.lab);
       cluster.startAndAwaitGroups();
       WireTap tap = WireTap.open(cluster.lab);
-      LabHost c = pair == Pair.CJ ? cluster.primary : cluster.secondary;
-      LabHost java = pair == Pair.CJ ? cluster.secondary : cluster.primary;
+      LabHost c = pair == Pair.HEARTBEAT3_PRIMARY ? cluster.primary : cluster.secondary;
+      LabHost java = pair == Pair.HEARTBEAT3_PRIMARY ? cluster.secondary : cluster.primary;
 
       for (int percent : new int[] {20, 50}) {
         cluster.lab.setPacketLoss(percent);
@@ -48,7 +48,7 @@ class LossIT {
       assertEquals(0, tap.count(c, Body.CannotRetransmit.class));
       assertTrue(tap.longestUnacknowledged(c, java) < UNACKNOWLEDGED_MAX);
       assertNobodyDied(cluster);
-      CLog.assertClean(cluster.lab, CLog.Tolerated.LOSS);
+      Heartbeat3Log.assertClean(cluster.lab, Heartbeat3Log.Tolerated.LOSS);
     }
   }
 

@@ -3,8 +3,8 @@ package heartbeat4j.live.links;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import heartbeat4j.ProductText;
-import heartbeat4j.live.lab.CLog;
 import heartbeat4j.live.lab.Cluster;
+import heartbeat4j.live.lab.Heartbeat3Log;
 import heartbeat4j.live.lab.LabHost;
 import heartbeat4j.live.lab.LabTest;
 import heartbeat4j.live.lab.LabTool;
@@ -27,7 +27,7 @@ class PacketReorderingIT {
   private static final int HISTORY = 500;
 
   @ParameterizedTest
-  @Pairs({Pair.CJ, Pair.JC})
+  @Pairs({Pair.HEARTBEAT3_PRIMARY, Pair.HEARTBEAT4J_PRIMARY})
   void channelSurvivesLostDuplicatedAndReorderedPackets(Pair pair) throws IOException {
     try (Cluster cluster = throughRelay(pair)) {
       TestMessages messages = TestMessages.on(cluster.lab);
@@ -62,8 +62,9 @@ class PacketReorderingIT {
   /** Each node requests a lost packet until the sender reports that it no longer has it. */
   private static void expiredPacketIsNoLongerRequested(Cluster cluster) {
     WireTap tap = WireTap.open(cluster.lab);
-    LabHost java = cluster.lab.pair() == Pair.CJ ? cluster.secondary : cluster.primary;
-    LabHost c = cluster.lab.pair() == Pair.CJ ? cluster.primary : cluster.secondary;
+    LabHost java =
+        cluster.lab.pair() == Pair.HEARTBEAT3_PRIMARY ? cluster.secondary : cluster.primary;
+    LabHost c = cluster.lab.pair() == Pair.HEARTBEAT3_PRIMARY ? cluster.primary : cluster.secondary;
 
     sendFiller(java, "1", DROP_MARKER);
     cluster.lab.await("C asks", () -> tap.count(c, Body.Retransmit.class) > 0);
@@ -75,12 +76,13 @@ class PacketReorderingIT {
     cluster.lab.await("we ask no more", () -> hasStoppedRequesting(tap, java));
     cluster.lab.await("C asks no more", () -> hasStoppedRequesting(tap, c));
     assertNobodyDied(cluster);
-    CLog.assertClean(cluster.lab, CLog.Tolerated.LOSS, CLog.Tolerated.FORGOTTEN);
+    Heartbeat3Log.assertClean(
+        cluster.lab, Heartbeat3Log.Tolerated.LOSS, Heartbeat3Log.Tolerated.FORGOTTEN);
   }
 
   private static void duplicatedAndReorderedPacketsCountOnce(Cluster cluster, TestMessages messages)
       throws IOException {
-    long position = CLog.position(cluster.lab);
+    long position = Heartbeat3Log.position(cluster.lab);
     Files.createFile(cluster.lab.directory().resolve("bad"));
 
     for (int i = 0; i < 15; i++) {
@@ -90,7 +92,7 @@ class PacketReorderingIT {
 
     messages.awaitDeliveredOnce();
     assertNobodyDied(cluster);
-    CLog.assertCleanAfter(position, cluster.lab, CLog.Tolerated.LOSS);
+    Heartbeat3Log.assertCleanAfter(position, cluster.lab, Heartbeat3Log.Tolerated.LOSS);
   }
 
   private static long countRetransmitRequests(WireTap tap, LabHost host) {

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class PeerNameIT {
   @Test
   void heartbeatsGoToTheLastAddressThatTheNameHad() {
-    try (Cluster cluster = Cluster.build(Pair.JJ, "off", 1)) {
+    try (Cluster cluster = Cluster.build(Pair.BOTH_HEARTBEAT4J, "off", 1)) {
       LabHost host = cluster.primary;
       host.write("etc/nsswitch.conf", "rw-r--r--", "hosts: files\n");
       host.write("ha.d/ha.cf", "rw-r--r--", Cluster.config("off", "ucast eth0 peer.test"));

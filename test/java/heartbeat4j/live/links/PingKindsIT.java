@@ -2,8 +2,8 @@ package heartbeat4j.live.links;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import heartbeat4j.live.lab.CLog;
 import heartbeat4j.live.lab.Cluster;
+import heartbeat4j.live.lab.Heartbeat3Log;
 import heartbeat4j.live.lab.LabHost;
 import heartbeat4j.live.lab.LabTest;
 import heartbeat4j.live.lab.Pair;
@@ -29,7 +29,7 @@ class PingKindsIT {
   }
 
   @ParameterizedTest
-  @Pairs({Pair.CJ, Pair.JC})
+  @Pairs({Pair.HEARTBEAT3_PRIMARY, Pair.HEARTBEAT4J_PRIMARY})
   void groupAnswersAsLongAsOneOfItsHostsDoes(Pair pair) {
     try (Cluster cluster = build(pair, "ping_group routers " + String.join(" ", GROUP))) {
       onSwitch(cluster, "ip", "addr", "add", GROUP[0] + "/24", "dev", "br0");
@@ -43,7 +43,7 @@ class PingKindsIT {
   }
 
   @ParameterizedTest
-  @Pairs({Pair.CJ, Pair.JC})
+  @Pairs({Pair.HEARTBEAT3_PRIMARY, Pair.HEARTBEAT4J_PRIMARY})
   void hostIsReachedOverIpv6(Pair pair) {
     try (Cluster cluster = build(pair, "ping6 " + IPV6)) {
       onSwitch(cluster, "ip", "addr", "add", IPV6 + "/64", "dev", "br0", "nodad");
@@ -65,7 +65,7 @@ class PingKindsIT {
     // Longer than deadping after the change on the switch, where there was one.
     assertEquals("ping", status(cluster.secondary, pinged), cluster.lab::diagnostics);
     SvcLog.of(cluster.lab).assertNeverOnTwoHosts();
-    CLog.assertClean(cluster.lab, CLog.Tolerated.LOSS);
+    Heartbeat3Log.assertClean(cluster.lab, Heartbeat3Log.Tolerated.LOSS);
   }
 
   private static void onSwitch(Cluster cluster, String... command) {

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class SerialLinkIT {
   @Test
   void aMixedPairMovesGroupsOverASerialLineAlone() throws IOException {
-    try (Cluster cluster = Cluster.build(Pair.JC, "off", 1)) {
+    try (Cluster cluster = Cluster.build(Pair.HEARTBEAT4J_PRIMARY, "off", 1)) {
       moveOverSerialLine(cluster);
     }
   }
@@ -50,7 +50,7 @@ class SerialLinkIT {
 
   @Test
   void aLateDeviceCarriesTheClusterAndItsBacklogRevivesNoNode() throws IOException {
-    try (Cluster cluster = Cluster.build(Pair.JJ, "off", 2)) {
+    try (Cluster cluster = Cluster.build(Pair.BOTH_HEARTBEAT4J, "off", 2)) {
       cluster
           .lab
           .hosts()

@@ -70,7 +70,7 @@ final class TestMessages {
     write(host, message, fields);
     String line = host.name() + " " + message + lengths;
     sent.add(line);
-    if (host.program() == Program.C) {
+    if (host.program() == Program.HEARTBEAT3) {
       resends.add(
           () -> {
             if (!receivedBy(host).contains(line)) {
@@ -119,7 +119,7 @@ final class TestMessages {
   /** Whether a C node lacks one of its own messages, which pass only through its FIFO. */
   private boolean hasHeartbeat3LostOne() {
     return lab.hosts().stream()
-        .filter(host -> host.program() == Program.C)
+        .filter(host -> host.program() == Program.HEARTBEAT3)
         .anyMatch(host -> !receivedBy(host).containsAll(sentBy(host)));
   }
 

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.ProductText;
-import heartbeat4j.live.lab.CLog;
 import heartbeat4j.live.lab.Cluster;
+import heartbeat4j.live.lab.Heartbeat3Log;
 import heartbeat4j.live.lab.LabHost;
 import heartbeat4j.live.lab.LabTest;
 import heartbeat4j.live.lab.Pair;
@@ -35,7 +35,7 @@ class VariantsIT {
   /** The settings of each cluster; independent settings are tested together. */
   enum Variant {
     CRC_ZLIB_UCAST(
-        Pair.CJ,
+        Pair.HEARTBEAT3_PRIMARY,
         "auth 3\n3 crc\n",
         "msgfmt classic",
         "compression zlib",
@@ -44,7 +44,7 @@ class VariantsIT {
         "ucast eth0 198.51.100.5",
         "ucast eth0 198.51.100.6"),
     MD5_NETSTRING_BZ2_MCAST(
-        Pair.JC,
+        Pair.HEARTBEAT4J_PRIMARY,
         "auth 2\n2 md5 some-secret\n",
         "msgfmt netstring",
         "compression bz2",
@@ -53,7 +53,7 @@ class VariantsIT {
         "uuidfrom nodename",
         "mcast eth0 239.0.0.43 694 1 0"),
     LONG_KEY_BZ2_UCAST6(
-        Pair.CJ,
+        Pair.HEARTBEAT3_PRIMARY,
         "auth 15\n15 sha1 " + "0123456789".repeat(8) + "\n",
         "msgfmt classic",
         "compression bz2",
@@ -62,7 +62,7 @@ class VariantsIT {
         "ucast6 eth0 2001:db8::5",
         "ucast6 eth0 2001:db8::6"),
     ZLIB_NETSTRING_MCAST6(
-        Pair.JC,
+        Pair.HEARTBEAT4J_PRIMARY,
         "auth 1\n1 sha1 some-secret\n2 md5 other-secret\n",
         "msgfmt netstring",
         "compression zlib",
@@ -71,7 +71,10 @@ class VariantsIT {
         "uuidfrom nodename",
         "mcast6 eth0 ff12::1:2:3:4 694 1 0"),
     UNCOMPRESSED_BCAST(
-        Pair.CJ, "auth 1\n1 md5 " + "9".repeat(70) + "\n", "hopfudge 2", "bcast eth0");
+        Pair.HEARTBEAT3_PRIMARY,
+        "auth 1\n1 md5 " + "9".repeat(70) + "\n",
+        "hopfudge 2",
+        "bcast eth0");
 
     final Pair pair;
     final String keys;
@@ -135,7 +138,7 @@ class VariantsIT {
       assertEquals(variant.compressions(), tap.compressions(host), host.name());
       assertIdentity(variant, host, tap.headers(host), begun);
     }
-    CLog.assertClean(cluster.lab);
+    Heartbeat3Log.assertClean(cluster.lab);
   }
 
   private static void assertIdentity(

@@ -2,7 +2,7 @@ package heartbeat4j.live.manual;
 
 import heartbeat4j.Parallel;
 import heartbeat4j.live.lab.Await;
-import heartbeat4j.live.lab.CLog;
+import heartbeat4j.live.lab.Heartbeat3Log;
 import heartbeat4j.live.lab.Lab;
 import heartbeat4j.live.lab.LabHost;
 import heartbeat4j.live.lab.ManualPage;
@@ -102,7 +102,7 @@ final class Guide {
   }
 
   private long corruptedMessages() {
-    return lab.hosts().stream().mapToLong(CLog::corruptedMessages).sum();
+    return lab.hosts().stream().mapToLong(Heartbeat3Log::corruptedMessages).sum();
   }
 
   private Shell.Output run(Step step) {

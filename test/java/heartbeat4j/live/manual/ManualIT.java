@@ -61,7 +61,7 @@ public class ManualIT {
     Path built = PackageIT.builtPackage();
     LabCondition.need("nginx", "nginx");
     LabSsh.need();
-    try (Lab lab = Lab.withProductionJvm(Pair.CC, "alice", "bob", WITNESS)) {
+    try (Lab lab = Lab.withProductionJvm(Pair.BOTH_HEARTBEAT3, "alice", "bob", WITNESS)) {
       for (LabHost host : lab.hosts()) {
         prepare(lab, host, built);
       }

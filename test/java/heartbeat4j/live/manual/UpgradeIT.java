@@ -2,9 +2,9 @@ package heartbeat4j.live.manual;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import heartbeat4j.live.lab.CLog;
 import heartbeat4j.live.lab.ClientProbe;
 import heartbeat4j.live.lab.Cluster;
+import heartbeat4j.live.lab.Heartbeat3Log;
 import heartbeat4j.live.lab.Lab;
 import heartbeat4j.live.lab.LabHost;
 import heartbeat4j.live.lab.LabTest;
@@ -47,7 +47,7 @@ class UpgradeIT {
 
   @Test
   void everyCommandOfTheGuideWorksAndTheAddressStaysAlive() throws IOException {
-    try (Lab lab = Lab.withSystemd(Pair.CJ, "alice", "bob")) {
+    try (Lab lab = Lab.withSystemd(Pair.HEARTBEAT3_PRIMARY, "alice", "bob")) {
       lab.hosts().forEach(UpgradeIT::prepare);
       Map<String, Identity> before = identities(lab);
       ClientProbe probe = ClientProbe.start(lab, Cluster.FLOATING);
@@ -62,7 +62,7 @@ class UpgradeIT {
       for (LabHost host : lab.hosts()) {
         before.get(host.name()).assertKept(Identity.of(host));
         // Even between two C nodes, a report may overtake the last message of a handover.
-        CLog.assertClean(host, CLog.Tolerated.LOSS);
+        Heartbeat3Log.assertClean(host, Heartbeat3Log.Tolerated.LOSS);
       }
     }
   }
@@ -79,7 +79,8 @@ class UpgradeIT {
           lab.hosts().stream()
               .anyMatch(
                   host ->
-                      CLog.corruptedMessages(host) > 0 && host.rscStatus().equals("transition"));
+                      Heartbeat3Log.corruptedMessages(host) > 0
+                          && host.rscStatus().equals("transition"));
       throw stuck
           ? new ScenarioRetry.LostScriptMessage("the next step of the guide", e.getMessage())
           : e;

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.live.lab.Await;
-import heartbeat4j.live.lab.CLog;
 import heartbeat4j.live.lab.Cluster;
+import heartbeat4j.live.lab.Heartbeat3Log;
 import heartbeat4j.live.lab.LabCondition;
 import heartbeat4j.live.lab.LabHost;
 import heartbeat4j.live.lab.LabTest;
@@ -30,7 +30,7 @@ public class HistoryIT {
 
   @Test
   void movesAndFailoversAreTimelinesThatOutliveTheDaemons() {
-    Cluster built = Cluster.build(Pair.JJ, "off", 1, PowerSwitch.LINE);
+    Cluster built = Cluster.build(Pair.BOTH_HEARTBEAT4J, "off", 1, PowerSwitch.LINE);
     PowerSwitch.install(built.lab);
     try (Cluster cluster = built.startAndAwaitGroups();
         PowerSwitch power = PowerSwitch.of(cluster.lab)) {
@@ -111,7 +111,7 @@ public class HistoryIT {
   /** Opening a FIFO blocks as a hung disk does. */
   @Test
   void aHungDiskDelaysNeitherMovesNorRestartNorShutdown(@TempDir Path directory) {
-    try (Cluster cluster = Cluster.build(Pair.JJ, "off", 1)) {
+    try (Cluster cluster = Cluster.build(Pair.BOTH_HEARTBEAT4J, "off", 1)) {
       LabHost primary = cluster.primary;
       primary.run("mkfifo", FILE).mustSucceed();
       cluster.startAndAwaitGroups();
@@ -168,10 +168,10 @@ public class HistoryIT {
 
   @Test
   void aHeartbeat3PeerIsNamedAsMissingAndItsFailureIsATimeline() {
-    LabCondition.need(Pair.JC);
-    try (Cluster cluster = Cluster.running(Pair.JC, "off")) {
+    LabCondition.need(Pair.HEARTBEAT4J_PRIMARY);
+    try (Cluster cluster = Cluster.running(Pair.HEARTBEAT4J_PRIMARY, "off")) {
       awaitHistory(cluster.primary, "secondary", "Missing: secondary: it runs version 3 or older");
-      CLog.assertClean(cluster.secondary);
+      Heartbeat3Log.assertClean(cluster.secondary);
 
       cluster.secondary.powerCut();
       cluster.awaitAll(cluster.primary);

@@ -102,7 +102,7 @@ class MonitoringIT {
   void prometheusFillsTheDashboardAndAlertsOnAFailover() throws IOException {
     LabCondition.need("prometheus", "prometheus");
     try (Cluster cluster =
-        Cluster.build(Pair.JJ, "off", 1, "metrics 0.0.0.0:" + PORT, "monitor Db")) {
+        Cluster.build(Pair.BOTH_HEARTBEAT4J, "off", 1, "metrics 0.0.0.0:" + PORT, "monitor Db")) {
       Lab lab = cluster.lab;
       for (LabHost host : lab.hosts()) {
         host.write("ha.d/haresources", "rw-r--r--", RESOURCES);
@@ -197,7 +197,8 @@ class MonitoringIT {
 
   @Test
   void listenerFollowsReloadsAndSurvivesABusyPortAndARestart() throws IOException {
-    try (Cluster cluster = Cluster.build(Pair.JJ, "off", 1, "initdead 120", "deadtime 10")) {
+    try (Cluster cluster =
+        Cluster.build(Pair.BOTH_HEARTBEAT4J, "off", 1, "initdead 120", "deadtime 10")) {
       Lab lab = cluster.lab;
       LabHost host = cluster.primary;
       logLoadedClasses(host);

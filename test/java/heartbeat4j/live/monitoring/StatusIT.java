@@ -25,7 +25,7 @@ class StatusIT {
   @Test
   void statusReportsAFailoverAFailedServiceAndAStoppedDaemon() {
     String monitor = "monitor Svc::p interval=200ms fall=1 restart=0";
-    try (Cluster cluster = Cluster.running(Pair.JJ, "off", monitor)) {
+    try (Cluster cluster = Cluster.running(Pair.BOTH_HEARTBEAT4J, "off", monitor)) {
       LabHost survivor = cluster.secondary;
       cluster.lab.await(
           "all is well",

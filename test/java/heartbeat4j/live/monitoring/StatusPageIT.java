@@ -58,7 +58,8 @@ class StatusPageIT {
   void openPageFollowsAFailoverAndTurnsGreyWithoutItsDaemon() throws IOException {
     LabCondition.need("chromium", "chromium");
     LabCondition.need("chromedriver", "chromium-driver");
-    try (Cluster cluster = Cluster.build(Pair.JJ, "off", 1, "metrics 127.0.0.1:9694")) {
+    try (Cluster cluster =
+        Cluster.build(Pair.BOTH_HEARTBEAT4J, "off", 1, "metrics 127.0.0.1:9694")) {
       Lab lab = cluster.lab;
       LabHost host = cluster.secondary;
       for (LabHost each : lab.hosts()) {

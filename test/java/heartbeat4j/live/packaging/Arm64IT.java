@@ -84,7 +84,7 @@ class Arm64IT {
   @Timeout(value = 60, unit = TimeUnit.MINUTES)
   void eachArchitectureTakesOverFromTheOther() throws IOException {
     Path built = PackageIT.builtPackage();
-    try (Lab created = Lab.up(Pair.JJ, 1, "alice", "bob")) {
+    try (Lab created = Lab.up(Pair.BOTH_HEARTBEAT4J, 1, "alice", "bob")) {
       lab = created;
       alice = lab.host("alice");
       bob = Arm64Guest.boot(lab);

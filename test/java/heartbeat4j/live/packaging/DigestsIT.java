@@ -30,7 +30,7 @@ class DigestsIT {
                 "sh",
                 "-c",
                 decode,
-                Program.JAVA.command("ha"),
+                Program.HEARTBEAT4J.command("ha"),
                 packet.hex(),
                 method.word(),
                 packet.key()));

@@ -40,7 +40,7 @@ class InstallationIT {
   @ParameterizedTest
   @EnumSource
   void installsWithoutJavaRunsTheDemoAndIsRemoved(ReleaseFormat format) throws IOException {
-    try (Lab lab = Lab.withOwnSystem(Pair.CC, "alice")) {
+    try (Lab lab = Lab.withOwnSystem(Pair.BOTH_HEARTBEAT3, "alice")) {
       LabHost host = lab.host("alice");
       run(host, NEW_HOST);
       // All formats call the same function for the AOT caches, which takes a minute.
@@ -77,7 +77,7 @@ class InstallationIT {
 
   @Test
   void installScriptRefusesAnUnsuitableHostAndChangesNothing() throws IOException {
-    try (Lab lab = Lab.withOwnSystem(Pair.CC, "alice")) {
+    try (Lab lab = Lab.withOwnSystem(Pair.BOTH_HEARTBEAT3, "alice")) {
       LabHost host = lab.host("alice");
       Path archive = lab.directory().resolve("alice/log/release.tar.gz");
       Files.copy(ReleaseFormat.ARCHIVE.file(), archive);

@@ -27,7 +27,7 @@ class PackageMetadataIT {
 
     assertTrue(version.matches("\\d+\\.\\d+\\.\\d+"), version);
     Shell.run(List.of("dpkg", "--compare-versions", version, "gt", RELEASED)).mustSucceed();
-    String reported = Shell.run(List.of(Program.JAVA.daemon(), "-V")).text();
+    String reported = Shell.run(List.of(Program.HEARTBEAT4J.daemon(), "-V")).text();
     assertTrue(reported.contains(version + " (heartbeat4j)"), reported);
   }
 

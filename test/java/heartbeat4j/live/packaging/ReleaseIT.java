@@ -507,7 +507,7 @@ class ReleaseIT {
   @Test
   void theLoadBalancersStoredOverridesSurviveTheUpgrade() {
     Path old = Release.SECOND.home();
-    try (Cluster cluster = Cluster.build(Pair.JJ, "off", 1, "initdead 6")) {
+    try (Cluster cluster = Cluster.build(Pair.BOTH_HEARTBEAT4J, "off", 1, "initdead 6")) {
       LabHost host = cluster.primary;
       host.write(
           "ha.d/haresources",
@@ -553,7 +553,7 @@ class ReleaseIT {
   private Cluster startRelease(Release release) {
     Path home = release.home();
     String metrics = release.hasMetricsChecked() ? "\nmetrics " + METRICS_ADDRESS : "";
-    Cluster cluster = Cluster.build(Pair.JJ, "on", 1, LONG_TIMEOUTS + metrics);
+    Cluster cluster = Cluster.build(Pair.BOTH_HEARTBEAT4J, "on", 1, LONG_TIMEOUTS + metrics);
     for (LabHost host : cluster.lab.hosts()) {
       host.write("ha.d/haresources", "rw-r--r--", GROUPS);
       install(host, home);

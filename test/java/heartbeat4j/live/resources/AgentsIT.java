@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.live.lab.AcceptanceRow;
 import heartbeat4j.live.lab.Cluster;
 import heartbeat4j.live.lab.Interop;
 import heartbeat4j.live.lab.LabCondition;
@@ -55,7 +56,7 @@ class AgentsIT {
       """;
 
   @ParameterizedTest
-  @Pairs({Pair.CJ, Pair.JC})
+  @Pairs({Pair.HEARTBEAT3_PRIMARY, Pair.HEARTBEAT4J_PRIMARY})
   void addressFileSystemAndOcfAgentMoveWithTheirGroup(Pair pair) {
     try (Cluster cluster = Cluster.build(pair, "off", 1)) {
       cluster.lab.hosts().forEach(AgentsIT::prepare);
@@ -78,7 +79,7 @@ class AgentsIT {
       cluster.lab.await(
           "nothing is left of the group",
           () -> !cluster.secondary.holds(Cluster.FLOATING) && !isMounted(cluster.secondary));
-      Interop.record(31, pair, "ok");
+      Interop.recordPass(AcceptanceRow.ADDRESS_MOVES, pair);
     }
   }
 

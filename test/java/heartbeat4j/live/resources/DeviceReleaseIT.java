@@ -45,7 +45,7 @@ class DeviceReleaseIT {
   @Test
   void startsAndMovesWaitForAContainerAFreezeAndAnOpenFile() throws IOException {
     try (DiskImage disk = new DiskImage();
-        Cluster cluster = Cluster.build(Pair.JJ, "off", 1)) {
+        Cluster cluster = Cluster.build(Pair.BOTH_HEARTBEAT4J, "off", 1)) {
       prepare(cluster, disk, "Filesystem::%s::%s/::ext4".formatted(DISK, DATA));
       LabHost one = cluster.primary;
       LabHost other = cluster.secondary;
@@ -103,7 +103,7 @@ class DeviceReleaseIT {
   void aFailedStopOutlastsTheDaemonAndAnEditedParameterFile() throws IOException {
     String timeout = "resource_timeout OCF::Filesystem::data stop=4";
     try (DiskImage disk = new DiskImage();
-        Cluster cluster = Cluster.build(Pair.JJ, "off", 1, timeout)) {
+        Cluster cluster = Cluster.build(Pair.BOTH_HEARTBEAT4J, "off", 1, timeout)) {
       LabHost owner = cluster.primary;
       cluster.lab.hosts().forEach(host -> writeParameters(host, DISK));
       prepare(cluster, disk, "OCF::Filesystem::data");
@@ -135,7 +135,7 @@ class DeviceReleaseIT {
   @Test
   void aMountOnTheStandbyBlocksNothingAndIsNeverAdopted() throws IOException {
     try (DiskImage disk = new DiskImage();
-        Cluster cluster = Cluster.build(Pair.JJ, "off", 1)) {
+        Cluster cluster = Cluster.build(Pair.BOTH_HEARTBEAT4J, "off", 1)) {
       for (LabHost host : cluster.lab.hosts()) {
         disk.attach(host, DISK);
         String line = "primary Filesystem::%s::%s::ext4 Svc::s\n".formatted(DISK, DATA);

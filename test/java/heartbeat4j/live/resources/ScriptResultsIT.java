@@ -42,7 +42,10 @@ class ScriptResultsIT {
   void anUnknownStatusNeitherStopsNorReleasesAResource() {
     try (Cluster cluster =
         Cluster.running(
-            Pair.JJ, "off", "monitor Svc::p interval=200ms timeout=20s", "env STOPRETRYMAX=1")) {
+            Pair.BOTH_HEARTBEAT4J,
+            "off",
+            "monitor Svc::p interval=200ms timeout=20s",
+            "env STOPRETRYMAX=1")) {
       LabHost primary = cluster.primary;
       primary.setBehavior("p", "status", "exit", "4");
       cluster.lab.await(

@@ -2,7 +2,8 @@ package heartbeat4j.live.resources;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import heartbeat4j.live.lab.CLog;
+import heartbeat4j.live.lab.AcceptanceRow;
+import heartbeat4j.live.lab.Heartbeat3Log;
 import heartbeat4j.live.lab.LabHost;
 import heartbeat4j.live.lab.LabTest;
 import heartbeat4j.live.lab.Pair;
@@ -27,28 +28,31 @@ public class StartFailureIT {
           rows.start();
           awaitGivenUp(rows, rows.primary);
           rows.awaitMoves("s", "secondary s1 start");
-          if (rows.primary.program() == Program.JAVA) {
+          if (rows.primary.program() == Program.HEARTBEAT4J) {
             rows.await("p2 runs", () -> rows.secondary.serves("p2"));
             rows.awaitRscStatus("none", "all");
           } else {
             rows.awaitRscStatus("local", "local");
             assertEquals(2, rows.moves("p").size(), rows.lab::diagnostics);
           }
-          rows.assertClean(CLog.Tolerated.SCRIPT);
-          rows.record(26, rows.primary, "the group moves to the other node");
+          rows.assertClean(Heartbeat3Log.Tolerated.SCRIPT);
+          rows.record(
+              AcceptanceRow.START_FAILS_AT_COLD_START,
+              rows.primary,
+              "the group moves to the other node");
         });
   }
 
   /** The last step of {@code LinkLossIT}, which leaves each group on its preferred node. */
   public static void failedTakeoverLeavesTheOtherGroupAlone(RowCluster rows) {
-    long position = CLog.position(rows.lab);
+    long position = Heartbeat3Log.position(rows.lab);
     rows.secondary.setBehavior("p2", "start", "exit", "1");
     rows.mark();
     rows.primary.powerCut();
     awaitGivenUp(rows, rows.secondary);
     assertEquals(List.of(), rows.moves("s"), rows.lab::diagnostics);
-    CLog.assertCleanAfter(position, rows.lab, CLog.Tolerated.SCRIPT);
-    rows.record(27, "ok");
+    Heartbeat3Log.assertCleanAfter(position, rows.lab, Heartbeat3Log.Tolerated.SCRIPT);
+    rows.recordPass(AcceptanceRow.START_FAILS_AT_TAKEOVER);
   }
 
   private static void awaitGivenUp(RowCluster rows, LabHost host) {

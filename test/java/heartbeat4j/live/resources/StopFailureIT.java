@@ -4,7 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.live.failover.PlannedMovesIT;
-import heartbeat4j.live.lab.CLog;
+import heartbeat4j.live.lab.AcceptanceRow;
+import heartbeat4j.live.lab.Heartbeat3Log;
 import heartbeat4j.live.lab.LabTest;
 import heartbeat4j.live.lab.Pair;
 import heartbeat4j.live.lab.Pairs;
@@ -41,7 +42,7 @@ class StopFailureIT {
     rows.awaitRscStatus("none", "all");
     assertEquals(3, rows.calls("primary p2 stop"));
     assertEquals("on", rows.primary.power());
-    rows.record(28, "ok");
+    rows.recordPass(AcceptanceRow.STOP_FAILS_TWICE);
     rows.primary.clearBehavior("p2", "stop", "times");
     rows.primary.clearBehavior("p2", "stop", "exit");
     failBack(rows);
@@ -61,7 +62,7 @@ class StopFailureIT {
     rows.awaitRscStatus("none", "all");
     assertEquals(3, rows.calls("primary p2 stop"));
     assertEquals("on", rows.primary.power());
-    rows.record(29, "ok");
+    rows.recordPass(AcceptanceRow.STOP_FAILS_FOR_STOPPED_RESOURCE);
     rows.primary.clearBehavior("p2", "stop", "exit");
     failBack(rows);
   }
@@ -74,7 +75,7 @@ class StopFailureIT {
     rows.mark();
     rows.primary.setBehavior("p2", "stop", "exit", "1");
     rows.primary.command("hb_standby", "all").mustSucceed();
-    if (rows.primary.program() == Program.JAVA) {
+    if (rows.primary.program() == Program.HEARTBEAT4J) {
       rows.awaitLog(rows.primary, "Resource STOP failure");
       rows.await(
           "primary keeps it",
@@ -87,7 +88,11 @@ class StopFailureIT {
       rows.await("primary is off", () -> rows.primary.power().equals("off"));
       rows.awaitRuns(rows.secondary, "p1", "p2");
     }
-    CLog.assertClean(rows.lab, CLog.Tolerated.SCRIPT, CLog.Tolerated.CANCELLED);
-    rows.record(30, rows.primary, "the group stays and is reported; no reboot of all the others");
+    Heartbeat3Log.assertClean(
+        rows.lab, Heartbeat3Log.Tolerated.SCRIPT, Heartbeat3Log.Tolerated.CANCELLED);
+    rows.record(
+        AcceptanceRow.STOP_FAILS_FOR_RUNNING_RESOURCE,
+        rows.primary,
+        "the group stays and is reported; no reboot of all the others");
   }
 }

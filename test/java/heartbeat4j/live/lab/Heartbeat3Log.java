@@ -10,7 +10,7 @@ import java.util.stream.Stream;
  * Checks the log of a Heartbeat 3.0.6 node (C). Every complaint about the peer's packets or
  * messages counts as a defect of heartbeat4j, unless C logs the same with a C peer.
  */
-public final class CLog {
+public final class Heartbeat3Log {
   private static final Pattern COMPLAINT =
       Pattern.compile(
           "\\b(ERROR|CRIT)\\b|lost packet|\\bbad\\b|replay|unknown|Ignored standby"
@@ -89,7 +89,7 @@ public final class CLog {
               + "|"
               + CORRUPTED_MESSAGE);
 
-  private CLog() {}
+  private Heartbeat3Log() {}
 
   /**
    * Counts the corrupted messages that C read from its FIFO on that host. Each means that a request
@@ -118,7 +118,8 @@ public final class CLog {
   }
 
   private static Stream<LabHost> checkedHosts(Lab lab) {
-    return lab.hosts().stream().filter(h -> h.program() == Program.C && lab.pair().isMixed());
+    return lab.hosts().stream()
+        .filter(h -> h.program() == Program.HEARTBEAT3 && lab.pair().isMixed());
   }
 
   public static void assertClean(LabHost host, Tolerated... tolerated) {
