@@ -45,6 +45,7 @@ class PagesTest {
           "postgresql-on-drbd.md",
           "services.md",
           "specification/configuration-changes.md",
+          "specification/fencing.md",
           "specification/heartbeat-3.md",
           "specification/status.md",
           "stop-and-start-the-cluster.md",
