@@ -103,8 +103,9 @@ final class ManPage {
     macro(".PP\n.TS\ntab(\t);");
     macro("%slx.", "l ".repeat(columns - 1));
     for (List<String> row : escapedRows) {
-      macro(
-          "%s", row.stream().map(cell -> "T{\n" + cell + "\nT}").collect(Collectors.joining("\t")));
+      line(row.stream().map(cell -> "T{\n" + cell + "\nT}").collect(Collectors.joining("\t")));
+      // Without a gap, rows of several lines run together.
+      macro(".sp");
     }
     macro(".TE");
   }

@@ -259,11 +259,10 @@ public final class Pages {
     return page -> {
       beginDescription(name, brief, page);
       Path source = Path.of(name + ".md");
-      String[] parts = read(source).split("<!-- (Written by|End of what is written).*-->");
-      MarkdownPage.write(source, parts[0], page);
-      if (parts.length > 1) {
+      MarkdownPage.write(source, read(source), page);
+      if (name.equals("ha.cf")) {
+        page.section("ALL DIRECTIVES");
         Directive.all().forEach(directive -> directive(directive, page));
-        MarkdownPage.write(source, parts[2], page);
       }
     };
   }

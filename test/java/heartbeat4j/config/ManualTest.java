@@ -20,12 +20,13 @@ import org.junit.jupiter.api.Test;
 /** The manual's directives are those of the daemon. */
 class ManualTest {
   private static final Path PAGE = Path.of("src/site/markdown/ha.cf.md");
+  private static final Path LISTS = PAGE.resolveSibling("specification/heartbeat-3.md");
   private static final Pattern SNIPPET =
       Pattern.compile("\n```text (ha\\.cf|haresources|authkeys)\n(.*?)```\n", Pattern.DOTALL);
 
   @Test
   void compatibilityListsAreUpToDate() throws IOException {
-    GeneratedSection.assertUpToDate(PAGE, getClass(), compatibilityLists());
+    GeneratedSection.assertUpToDate(LISTS, getClass(), compatibilityLists());
   }
 
   @Test

@@ -127,7 +127,7 @@ class DirectorFileTest {
             .map(line -> line.substring("       ".length()) + "\n")
             .collect(Collectors.joining());
     String server =
-        Files.readAllLines(pages.resolve("migrate-from-keepalived.md")).stream()
+        Files.readAllLines(pages.resolve("specification/keepalived-import.md")).stream()
             .filter(line -> line.startsWith("    real = "))
             .findFirst()
             .orElseThrow();

@@ -8,11 +8,11 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests that the keepalived migration page names every imported VRRP keyword. */
+/** Tests that the specification of the keepalived import names every imported VRRP keyword. */
 class KeepalivedPageTest {
   @Test
   void pageNamesEveryImportedKeyword() throws IOException {
-    String page = Files.readString(Path.of("src/site/markdown/migrate-from-keepalived.md"));
+    String page = Files.readString(Path.of("src/site/markdown/specification/keepalived-import.md"));
 
     List<String> missing =
         List.of("file", "vrrp_script", "vrrp_track_process", "track_file", "vrrp_instance").stream()
