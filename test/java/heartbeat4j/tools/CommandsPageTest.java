@@ -92,7 +92,7 @@ class CommandsPageTest {
         .map(CommandsPageTest::synopsis)
         .sorted()
         .forEach(parts::add);
-    command.argGroups().forEach(it -> parts.add(it.synopsis()));
+    command.argGroups().forEach(it -> parts.add(it.synopsis().replace('=', ' ')));
     command.positionalParameters().forEach(it -> parts.add(synopsis(it)));
     if (!command.subcommands().isEmpty()) {
       parts.add("[COMMAND]");
@@ -108,7 +108,7 @@ class CommandsPageTest {
               .filter(it -> it.startsWith("--"))
               .min(Comparator.comparing(String::length))
               .orElseThrow();
-      text = option.arity().max() == 0 ? name : name + "=" + text;
+      text = option.arity().max() == 0 ? name : name + " " + text;
     }
     return (argument.required() ? text : "[" + text + "]") + (argument.isMultiValue() ? "..." : "");
   }
