@@ -98,7 +98,8 @@ final class MarkdownPage extends AbstractVisitor {
     // A heading can be the question that its column answers, so a list begins with it too.
     rows.set(0, rows.getFirst().stream().map(cell -> "\\fI" + cell + "\\fR").toList());
     if (rows.getFirst().size() == 2) {
-      rows.forEach(row -> page.tagged(row.get(0), List.of(row.get(1))));
+      page.paragraph(String.join(": ", rows.getFirst()));
+      rows.stream().skip(1).forEach(row -> page.tagged(row.get(0), List.of(row.get(1))));
     } else {
       page.table(rows);
     }
