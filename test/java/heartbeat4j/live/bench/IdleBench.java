@@ -16,16 +16,11 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Measures the memory and CPU use of an idle node under each {@link Product}, all at the same time,
- * and the response time of status commands. Started by test/bench/run.
+ * Measures the memory and CPU use of an idle node under each {@link Product} in its usual setup,
+ * all at the same time, and the response time of status commands. Started by test/bench/run.
  */
 final class IdleBench {
-  private static final Duration KEEPALIVE = Duration.ofMillis(200);
-  private static final Product.Settings SETTINGS =
-      new Product.Settings(
-          "keepalive 200ms\ndeadtime 3600ms\nwarntime 1800ms\ninitdead 10",
-          "version 3\n    advert_int 0.2",
-          List.of(Cluster.FLOATING));
+  private static final Product.Settings SETTINGS = Trial.usual(Trial.Course.POWER_CUT).settings();
 
   /** Startup is complete after the last gratuitous ARP, which takes less than this. */
   private static final Duration REST = Duration.ofSeconds(15);
@@ -147,7 +142,7 @@ final class IdleBench {
                   () -> owner(lab).holds(Cluster.FLOATING)));
       Thread.sleep(REST);
       printCosts(time);
-      printWorkPerHeartbeat();
+      printWorkPerSecond();
       printResponseTimes();
     } finally {
       labs.values().forEach(Lab::close);
@@ -184,21 +179,21 @@ final class IdleBench {
   }
 
   /** These figures do not depend on the speed of the machine. */
-  private void printWorkPerHeartbeat() throws InterruptedException {
+  private void printWorkPerSecond() throws InterruptedException {
     LabHost host = owner(labs.get(Product.HEARTBEAT4J));
     Work before = Work.of(host);
     Thread.sleep(REST);
     Work after = Work.of(host);
-    double heartbeats = (double) (after.atNanos() - before.atNanos()) / KEEPALIVE.toNanos();
+    double seconds = (after.atNanos() - before.atNanos()) / 1e9;
     print(
-        "%n| %s | threads | wakeups per heartbeat | bytes allocated per heartbeat |",
+        "%n| %s | threads | wakeups per second | bytes allocated per second |",
         Product.HEARTBEAT4J);
     print("| --- | ---: | ---: | ---: |");
     print(
         "| an idle owner | %d | %.1f | %.0f |",
         after.threads(),
-        (after.wakeups() - before.wakeups()) / heartbeats,
-        (after.allocatedBytes() - before.allocatedBytes()) / heartbeats);
+        (after.wakeups() - before.wakeups()) / seconds,
+        (after.allocatedBytes() - before.allocatedBytes()) / seconds);
   }
 
   /** Times the products in turn, subtracting an empty command timed in the same round. */

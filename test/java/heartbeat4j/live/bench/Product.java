@@ -26,8 +26,8 @@ enum Product {
   private static final String KEEPALIVED_FILE = "/etc/ha.d/keepalived.conf";
   private static final Path SCRIPTS = Path.of("resources.d");
   private static final String READABLE = "rw-r--r--";
-  private static final String WITNESS_AND_LINKS =
-      "witness witness\nucast eth0 198.51.100.5\nucast eth0 198.51.100.6\nucast eth0 198.51.100.7";
+  private static final String UNICAST_LINKS = "ucast eth0 198.51.100.5\nucast eth0 198.51.100.6";
+  private static final String WITNESS = "witness witness\nucast eth0 198.51.100.7";
   private static final Set<String> UNSETTLED_STATES = Set.of("transition", "");
 
   private final String title;
@@ -44,18 +44,18 @@ enum Product {
    * @param heartbeat the timing directives of ha.cf
    * @param keepalived the timing directives of keepalived.conf
    * @param addresses the virtual IPs, each of which can move independently
-   * @param witness heartbeat4j gets a third host as its witness, and sends unicast on eth0
+   * @param usual heartbeats are unicast on eth0, and heartbeat4j gets a third host as its witness
    */
-  record Settings(String heartbeat, String keepalived, List<String> addresses, boolean witness) {
+  record Settings(String heartbeat, String keepalived, List<String> addresses, boolean usual) {
     Settings(String heartbeat, String keepalived, List<String> addresses) {
-      this(heartbeat, keepalived, addresses, /* witness= */ false);
+      this(heartbeat, keepalived, addresses, /* usual= */ false);
     }
   }
 
   /** The hosts with their files; nothing runs yet. */
   Lab build(Settings settings) {
     Lab lab =
-        this == HEARTBEAT4J && settings.witness()
+        this == HEARTBEAT4J && settings.usual()
             ? Lab.build(pair, 2, "primary", "secondary", "witness")
             : Lab.build(pair, 2, "primary", "secondary");
     for (LabHost host : lab.hosts()) {
@@ -88,7 +88,7 @@ enum Product {
                 """
             .formatted(
                 settings.heartbeat(),
-                settings.witness() ? WITNESS_AND_LINKS : "bcast eth1",
+                links(host, settings),
                 // Benchmarks move groups more often than flap damping allows.
                 host.program() == Program.HEARTBEAT4J ? "flap_damping off" : ""));
     host.write("ha.d/authkeys", "rw-------", "auth 1\n1 sha1 only-a-benchmark\n");
@@ -98,6 +98,13 @@ enum Product {
         settings.addresses().stream()
             .map("primary %s/24/eth0%n"::formatted)
             .collect(Collectors.joining()));
+  }
+
+  private static String links(LabHost host, Settings settings) {
+    if (!settings.usual()) {
+      return "bcast eth1";
+    }
+    return host.program() == Program.HEARTBEAT4J ? UNICAST_LINKS + "\n" + WITNESS : UNICAST_LINKS;
   }
 
   /** Installs heartbeat4j's address scripts; Debian's need packages that may be missing. */

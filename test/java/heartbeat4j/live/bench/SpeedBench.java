@@ -34,8 +34,9 @@ final class SpeedBench {
           Trial.of(Course.POWER_CUT, 100, 50).afterIdling(),
           Trial.of(Course.POWER_CUT, 10, 1).afterIdling(),
           Trial.of(Course.SWITCH, 100, 1).afterIdling(),
-          // keepalived's default interval, over which the power cuts are spread.
-          Trial.of(Course.USUAL_POWER_CUT, 1000, 1));
+          Trial.usual(Course.POWER_CUT),
+          Trial.usual(Course.SWITCH),
+          Trial.usual(Course.COLD_START));
 
   /** How long the clusters must have been stable before a round. */
   private static final Duration REST = Duration.ofSeconds(4);

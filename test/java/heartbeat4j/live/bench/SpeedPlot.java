@@ -16,7 +16,7 @@ final class SpeedPlot {
   private static final int WIDTH = 640;
   private static final int HEIGHT = 400;
   private static final int LEFT = 70;
-  private static final int RIGHT = 130;
+  private static final int RIGHT = 30;
   private static final int TOP = 30;
   private static final int BOTTOM = 50;
   private static final List<Integer> BEATS = List.of(10, 30, 100, 300, 1000);
@@ -38,7 +38,9 @@ final class SpeedPlot {
         .trials()
         .forEach(
             (trial, gaps) -> {
-              if (trial.what() == Course.POWER_CUT && trial.addresses() == 1 && !trial.idled()) {
+              if (trial.what() == Course.POWER_CUT
+                  && trial.addresses() == 1
+                  && trial.setup() == Trial.Setup.EQUAL) {
                 gaps.forEach(
                     (product, all) ->
                         lines
@@ -56,15 +58,15 @@ final class SpeedPlot {
         WIDTH, HEIGHT);
     add("<rect width=\"%d\" height=\"%d\" fill=\"white\"/>", WIDTH, HEIGHT);
     for (int beat : BEATS) {
-      line(x(beat), TOP, x(beat), HEIGHT - BOTTOM, "#dddddd");
+      gridLine(x(beat), TOP, x(beat), HEIGHT - BOTTOM);
       text(x(beat), HEIGHT - BOTTOM + 18, "middle", "" + beat);
     }
     for (int gap : GAPS) {
-      line(LEFT, y(gap), WIDTH - RIGHT, y(gap), "#dddddd");
+      gridLine(LEFT, y(gap), WIDTH - RIGHT, y(gap));
       text(LEFT - 8, y(gap) + 4, "end", "" + gap);
     }
-    text((LEFT + WIDTH - RIGHT) / 2.0, HEIGHT - 12, "middle", "ms between two beats");
-    text(LEFT - 8, TOP - 12, "start", "ms without the address after a power cut (median)");
+    text((LEFT + WIDTH - RIGHT) / 2.0, HEIGHT - 12, "middle", "Heartbeat interval, ms");
+    text(LEFT - 8, TOP - 12, "start", "Median outage after a power cut, ms");
     lines.forEach(this::draw);
     add("</svg>");
     return svg.toString();
@@ -73,23 +75,35 @@ final class SpeedPlot {
   private void draw(Product product, Map<Long, Duration> points) {
     points.values().removeIf(SpeedTable.NEVER::equals);
     String colour = COLOURS.get(product);
+    double radius = product == Product.KEEPALIVED ? 2.5 : 4.5;
     double lastX = -1;
     double lastY = -1;
     for (Map.Entry<Long, Duration> point : points.entrySet()) {
       double x = x(point.getKey());
       double y = y(point.getValue().toNanos() / 1e6);
       if (lastX >= 0) {
-        line(lastX, lastY, x, y, colour);
+        series(product, lastX, lastY, x, y);
       }
-      add("<circle cx=\"%.1f\" cy=\"%.1f\" r=\"3.5\" fill=\"%s\"/>", x, y, colour);
+      add("<circle cx=\"%.1f\" cy=\"%.1f\" r=\"%s\" fill=\"%s\"/>", x, y, radius, colour);
       lastX = x;
       lastY = y;
     }
-    if (lastX >= 0) {
-      // The label of keepalived goes below the end of its line, the others above.
-      int shift = product == Product.KEEPALIVED ? 16 : -4;
-      text(lastX + 10, lastY + shift, "start", product.toString());
-    }
+    drawLegendEntry(product);
+  }
+
+  /** The lines are too close to label, so the legend is in the corner that no line reaches. */
+  private void drawLegendEntry(Product product) {
+    double y = TOP + 22 + 20 * product.ordinal();
+    series(product, LEFT + 14, y, LEFT + 54, y);
+    text(LEFT + 62, y + 4, "start", product.toString());
+  }
+
+  /** keepalived's line is dashed, because it would otherwise hide that of heartbeat4j. */
+  private void series(Product product, double x1, double y1, double x2, double y2) {
+    add(
+        "<line x1=\"%.1f\" y1=\"%.1f\" x2=\"%.1f\" y2=\"%.1f\" stroke=\"%s\" "
+            + "stroke-width=\"2\" stroke-dasharray=\"%s\"/>",
+        x1, y1, x2, y2, COLOURS.get(product), product == Product.KEEPALIVED ? "6 6" : "none");
   }
 
   private static double x(double beat) {
@@ -106,10 +120,10 @@ final class SpeedPlot {
     return from + share * (to - from);
   }
 
-  private void line(double x1, double y1, double x2, double y2, String colour) {
+  private void gridLine(double x1, double y1, double x2, double y2) {
     add(
-        "<line x1=\"%.1f\" y1=\"%.1f\" x2=\"%.1f\" y2=\"%.1f\" stroke=\"%s\"/>",
-        x1, y1, x2, y2, colour);
+        "<line x1=\"%.1f\" y1=\"%.1f\" x2=\"%.1f\" y2=\"%.1f\" stroke=\"#dddddd\"/>",
+        x1, y1, x2, y2);
   }
 
   private void text(double x, double y, String anchor, String words) {

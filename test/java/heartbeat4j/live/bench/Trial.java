@@ -16,9 +16,9 @@ import java.util.stream.IntStream;
  * @param what the event to measure
  * @param beat the interval between heartbeats or advertisements; zero for the default timing
  * @param addresses the number of virtual IPs, each of which can move independently
- * @param idled the daemons have done nothing for {@link #IDLE_TIME} before the first round
+ * @param setup how the clusters are configured and prepared
  */
-record Trial(Course what, Duration beat, int addresses, boolean idled) {
+record Trial(Course what, Duration beat, int addresses, Setup setup) {
   static final Duration IDLE_TIME = Duration.ofMinutes(10);
 
   /** keepalived's backup takes over after this many intervals without an advertisement. */
@@ -32,8 +32,6 @@ record Trial(Course what, Duration beat, int addresses, boolean idled) {
   /** The event whose outage is measured. */
   enum Course {
     POWER_CUT("power cut of the owner"),
-    /** The tutorial's timing, links and witness against keepalived's defaults. */
-    USUAL_POWER_CUT("power cut of the owner with each program's usual setup"),
     SWITCH("planned switch"),
     CABLE("service cable of the owner pulled"),
     COLD_START("both hosts start");
@@ -45,26 +43,46 @@ record Trial(Course what, Duration beat, int addresses, boolean idled) {
     }
   }
 
+  /** How the clusters of a trial are configured and prepared. */
+  enum Setup {
+    /** All products have the same failure detection time. */
+    EQUAL,
+    /** The same, after the daemons have done nothing for {@link Trial#IDLE_TIME}. */
+    IDLED,
+    /**
+     * The tutorial's timing, links and witness against keepalived's defaults. Heartbeat 3 gets the
+     * same timing and links, but cannot have a witness.
+     */
+    USUAL
+  }
+
   static Trial of(Course what, long beatMillis, int addresses) {
-    return new Trial(what, Duration.ofMillis(beatMillis), addresses, /* idled= */ false);
+    return new Trial(what, Duration.ofMillis(beatMillis), addresses, Setup.EQUAL);
+  }
+
+  /** The events are spread over one second, which is keepalived's default interval. */
+  static Trial usual(Course what) {
+    return new Trial(what, Duration.ofSeconds(1), 1, Setup.USUAL);
   }
 
   Trial afterIdling() {
-    return new Trial(what, beat, addresses, /* idled= */ true);
+    return new Trial(what, beat, addresses, Setup.IDLED);
+  }
+
+  boolean idled() {
+    return setup == Setup.IDLED;
   }
 
   /** The products that support this interval; Heartbeat 3 is measured only in a young pair. */
   Set<Product> products() {
-    return !idled
-            && what != Course.USUAL_POWER_CUT
-            && (beat.isZero() || beat.compareTo(HEARTBEATS_MIN) >= 0)
+    return !idled() && (beat.isZero() || beat.compareTo(HEARTBEATS_MIN) >= 0)
         ? Set.of(Product.values())
         : Set.of(Product.HEARTBEAT4J, Product.KEEPALIVED);
   }
 
   Product.Settings settings() {
-    if (what == Course.USUAL_POWER_CUT) {
-      return new Product.Settings(tutorialTiming(), "", virtualIps(), /* witness= */ true);
+    if (setup == Setup.USUAL) {
+      return new Product.Settings(tutorialTiming(), "", virtualIps(), /* usual= */ true);
     }
     long death = deadtimeMillis();
     String heartbeat =
@@ -99,15 +117,15 @@ record Trial(Course what, Duration beat, int addresses, boolean idled) {
 
   @Override
   public String toString() {
-    if (what == Course.USUAL_POWER_CUT) {
-      return what.text;
+    if (setup == Setup.USUAL) {
+      return what.text + "; each program's usual setup";
     }
     String times =
         beat.isZero()
             ? "no word about time in the files"
             : "a beat each %d ms, death after %d ms".formatted(beat.toMillis(), deadtimeMillis());
     String count = addresses == 1 ? "1 address" : addresses + " addresses, the last one";
-    String age = idled ? "; after %d idle minutes".formatted(IDLE_TIME.toMinutes()) : "";
+    String age = idled() ? "; after %d idle minutes".formatted(IDLE_TIME.toMinutes()) : "";
     return "%s; %s; %s%s".formatted(what.text, count, times, age);
   }
 }

@@ -68,7 +68,7 @@ final class TrialLab implements AutoCloseable {
     client().resetGaps();
     eventAt = Instant.now();
     switch (trial.what()) {
-      case POWER_CUT, USUAL_POWER_CUT -> Fault.POWER.inject(owner());
+      case POWER_CUT -> Fault.POWER.inject(owner());
       case CABLE -> Fault.SERVICE_CUT.inject(owner());
       case SWITCH -> product.handOver(owner());
       case COLD_START -> {
@@ -89,7 +89,7 @@ final class TrialLab implements AutoCloseable {
   /** Undoes the event, so that the first host takes the addresses back. */
   void repair() {
     switch (trial.what()) {
-      case POWER_CUT, USUAL_POWER_CUT -> Fault.POWER.repair(owner());
+      case POWER_CUT -> Fault.POWER.repair(owner());
       case CABLE -> Fault.SERVICE_CUT.repair(owner());
       case SWITCH -> product.takeBack(owner());
       case COLD_START -> throw new IllegalStateException("a cold start needs new hosts");
