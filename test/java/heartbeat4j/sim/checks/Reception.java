@@ -120,6 +120,14 @@ public final class Reception {
     return world.now() - path(by, of).aliveAt;
   }
 
+  /**
+   * As {@link #silence}, but a heartbeat that was delayed by more than deadtime counts from when it
+   * was sent. Its vote can still be valid, because the vote timeout can be longer than deadtime.
+   */
+  long sinceLastVote(Machine by, Machine of) {
+    return Math.min(silence(by, of), sinceAlive(by, of));
+  }
+
   /** As {@link #silence}, but counts a replayed heartbeat that is new to the receiver. */
   long apparentSilence(Machine by, Machine of) {
     return Math.min(silence(by, of), world.now() - path(by, of).newestArrivedAt);

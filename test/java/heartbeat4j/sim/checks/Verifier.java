@@ -68,7 +68,7 @@ public final class Verifier {
     this.stalls = new StallSafety(world, history, reception::silence);
     this.deadInterfaces = new DeadInterfaceSafety(world, history, reception::silence);
     this.tiebreak = new TiebreakSafety(world, history, reception::silence);
-    this.majority = new MajoritySafety(world, history, reception::silence);
+    this.majority = new MajoritySafety(world, history, reception::sinceLastVote);
     this.guarantee =
         new GuaranteeCheck(
             world, reception, history, new Heartbeat3Faults(world, acquisitions, heartbeat3));
