@@ -340,7 +340,18 @@ public final class Scenario {
       case "lie" -> world().breakStatusScript(new GroupName(words[1]));
       case "expect-recovery" -> expectRecovery();
       case "run" -> run(words[1]);
+      case "assert" -> checkAssertion(words);
       default -> show(words[0]);
+    }
+  }
+
+  /** A run with a sabotage tests the verifier, which must find the fault without assertions. */
+  private void checkAssertion(String... words) {
+    Optional<String> deviation = ScenarioAssertions.findDeviation(world(), words);
+    if (deviation.isPresent() && sabotage == Sabotage.NONE) {
+      throw new AssertionError(
+          "%s, but found: %s\n%s"
+              .formatted(String.join(" ", words), deviation.get(), String.join("\n", output)));
     }
   }
 

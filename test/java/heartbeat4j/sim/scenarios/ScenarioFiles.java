@@ -29,6 +29,11 @@ public final class ScenarioFiles {
     return List.copyOf(FILES.keySet());
   }
 
+  /** The names of the scenarios in one directory of test/scenarios. */
+  static List<String> namesIn(String subject) {
+    return names().stream().filter(name -> path(name).startsWith(ROOT.resolve(subject))).toList();
+  }
+
   static Path path(String name) {
     Path file = FILES.get(name);
     if (file == null) {

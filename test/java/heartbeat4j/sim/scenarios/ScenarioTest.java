@@ -56,10 +56,17 @@ class ScenarioTest {
     List<String> written = ScenarioFiles.read(name);
 
     for (GroupMoves moves : List.of(GroupMoves.AS_HEARTBEAT, GroupMoves.ALONE)) {
-      List<String> actual = Scenario.play(written, moves);
+      List<String> actual =
+          Scenario.play(
+              moves == GroupMoves.AS_HEARTBEAT ? withoutAssertions(written) : written, moves);
 
       assertEquals(statusLines(written), statusLines(actual), () -> String.join("\n", actual));
     }
+  }
+
+  /** The Heartbeat 3 protocol reaches the same placement, but not always by the same steps. */
+  private static List<String> withoutAssertions(List<String> lines) {
+    return lines.stream().filter(line -> !line.startsWith("> assert ")).toList();
   }
 
   /** The output of the scenario's status commands. */
@@ -70,15 +77,19 @@ class ScenarioTest {
   @ParameterizedTest
   @MethodSource("heartbeat4j.sim.scenarios.ScenarioFiles#names")
   void transcriptMatchesTheRecordedOne(String name) throws IOException {
-    Path file = ScenarioFiles.path(name);
-    List<String> expected = Files.readAllLines(file);
+    if (System.getProperty("rewrite") != null) {
+      rewrite(ScenarioFiles.path(name));
+      return;
+    }
+    List<String> expected = ScenarioFiles.read(name);
 
     List<String> actual = Scenario.play(expected);
 
-    if (System.getProperty("rewrite") != null) {
-      Files.write(file, actual);
-    } else {
-      assertEquals(String.join("\n", expected), String.join("\n", actual), name);
-    }
+    assertEquals(String.join("\n", expected), String.join("\n", actual), name);
+  }
+
+  /** A failed assertion or check ends the play with an exception, so the file stays as it is. */
+  static void rewrite(Path file) throws IOException {
+    Files.write(file, Scenario.play(Files.readAllLines(file)));
   }
 }

@@ -195,6 +195,7 @@ public final class SimulatedFences {
   private void switchOff(Machine victim) {
     pendingPowerOffs--;
     world.trace(victim.name(), "IS FENCED");
+    world.hostHistory().onFenced(victim.name());
     victim.powerCut();
     world.verifier().reception().onFenced(victim);
     world.onFenced(victim);

@@ -617,6 +617,7 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
 
   private void losePower() {
     if (!gone) {
+      world.hostHistory().onSelfFenced(machine.name());
       machine.powerCut();
       world.onDaemonExited(machine);
     }

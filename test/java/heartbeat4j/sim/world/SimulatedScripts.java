@@ -106,6 +106,7 @@ public final class SimulatedScripts {
   /** Stops all resources; scripts in progress never report a result. */
   void powerCut() {
     killScripts();
+    running.forEach(slot -> world.hostHistory().onResourceChanged(machine.name(), slot, false));
     running.clear();
     applicationFaults.values().removeIf(it -> it != ApplicationFault.ALWAYS);
   }
@@ -615,6 +616,7 @@ public final class SimulatedScripts {
             slot, (_, it) -> it == ApplicationFault.ALWAYS ? it : null);
         machine.leases().onRemoved(slot);
       }
+      world.hostHistory().onResourceChanged(machine.name(), slot, on);
       world.verifier().onResourceChanged(machine, slot, on);
       if (on) {
         machine.leases().onAdded(slot);

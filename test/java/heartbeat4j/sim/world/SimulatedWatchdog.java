@@ -266,6 +266,7 @@ public final class SimulatedWatchdog {
   private void expire() {
     if (running && !pipe && machine.runningTime() >= expiresAt && !machine.isSuspended()) {
       world.trace(machine.name(), "RESET by its watchdog");
+      world.hostHistory().onSelfFenced(machine.name());
       machine.powerCut();
       world.onDaemonExited(machine);
     }

@@ -67,6 +67,7 @@ public final class World {
   private List<Group> groups;
   private final SimulatedNetwork network;
   private final Verifier verifier;
+  private final HostHistory hostHistory = new HostHistory();
   private final AppliedChanges changes = new AppliedChanges(this);
   private final Faults faults;
   private final Sabotage sabotage;
@@ -470,6 +471,10 @@ public final class World {
 
   public AppliedChanges changes() {
     return changes;
+  }
+
+  public HostHistory hostHistory() {
+    return hostHistory;
   }
 
   public Verifier verifier() {
