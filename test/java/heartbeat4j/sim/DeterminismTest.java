@@ -3,8 +3,6 @@ package heartbeat4j.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
-import heartbeat4j.sim.sabotage.Sabotage;
-import heartbeat4j.sim.world.World;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -38,9 +36,7 @@ class DeterminismTest {
 
   @Test
   void differentSeedsProduceDifferentTraces() {
-    assertNotEquals(
-        Simulation.run(3, Sabotage.NONE, World.NO_TRANSCRIPT).traceHash(),
-        Simulation.run(7, Sabotage.NONE, World.NO_TRANSCRIPT).traceHash());
+    assertNotEquals(TraceHashes.run(3).traceHash(), TraceHashes.run(7).traceHash());
   }
 
   /** Detects collections whose iteration order is salted per JVM. */

@@ -18,12 +18,11 @@ public final class MultiNodeSetups {
 
   private MultiNodeSetups() {}
 
-  static ClusterSetup drawSetup(Random random, long seed) {
+  static ClusterSetup drawSetup(Random random, Topology topology) {
     Failback failback = random.nextBoolean() ? Failback.ON : Failback.OFF;
     ClusterSetup clusterSetup =
-        ClusterSetup.heartbeat4jOnly(
-            failback, ClusterSetup.machines(seed), ClusterSetup.witnesses(seed));
-    return ClusterSetup.needsQuorum(seed) ? clusterSetup : clusterSetup.withoutQuorum();
+        ClusterSetup.heartbeat4jOnly(failback, topology.machines(), topology.witnesses());
+    return topology.quorum() ? clusterSetup : clusterSetup.withoutQuorum();
   }
 
   /** Preferred nodes differ, so that a death spreads the groups. */

@@ -11,6 +11,7 @@ import heartbeat4j.protocol.model.resource.Verb;
 import heartbeat4j.protocol.model.status.Status;
 import heartbeat4j.protocol.placement.PlacementFactory;
 import heartbeat4j.protocol.wire.auth.Method;
+import heartbeat4j.sim.RunSpec.Trial;
 import heartbeat4j.sim.checks.Coverage;
 import heartbeat4j.sim.checks.RecoveryCheck;
 import heartbeat4j.sim.checks.Verifier;
@@ -58,16 +59,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
- * Runs the simulation of one seed. First, faults are injected while the safety checks must hold;
- * then everything heals, and every group must come to run on exactly one node.
+ * Runs one {@link RunSpec}. First, faults are injected while the safety checks must hold; then
+ * everything heals, and every group must come to run on exactly one node.
  */
 public final class Simulation {
   /** The result and statistics of one run. */
   public record Report(
-      long seed,
+      RunSpec spec,
       Optional<String> failure,
       long traceHash,
       long simulatedNanos,
@@ -75,9 +77,9 @@ public final class Simulation {
       long restarts,
       Row row,
       Coverage coverage) {
-    public static Report of(long seed, Optional<String> failure, World world, long restarts) {
+    public static Report of(RunSpec spec, Optional<String> failure, World world, long restarts) {
       return new Report(
-          seed,
+          spec,
           failure,
           world.traceHash(),
           world.now(),
@@ -88,8 +90,7 @@ public final class Simulation {
     }
 
     public String replayLine() {
-      return "seed %d: %s; replay: mvn test -Dtest=SimulationTest -Dsim.seed=%d"
-          .formatted(seed, failure.orElse("ok"), seed);
+      return spec.replayLine(failure.orElse("ok"), "SimulationTest");
     }
   }
 
@@ -99,7 +100,7 @@ public final class Simulation {
 
   private static final long INITDEAD_MILLIS_MAX = 120_000;
 
-  private final long seed;
+  private final RunSpec spec;
   private final World world;
   private final Chaos chaos;
   private final Random faultRandom;
@@ -111,7 +112,7 @@ public final class Simulation {
   private final ServiceChaos serviceChaos;
   private final PlannedMove plannedMove;
   private final IdleNodeFailure idleNodeFailure;
-  private final Optional<Topology> topology;
+
   private final Optional<HostChaos> hostChaos;
   private final Optional<OfflineApplyChaos> offlineApply;
   private final Optional<AdminChaos> adminChaos;
@@ -126,89 +127,99 @@ public final class Simulation {
   private final RecoveryCheck recovery;
   private long healedAt;
 
-  public Simulation(long seed, GroupMoves moves, Sabotage sabotage, Consumer<String> transcript) {
-    this.seed = seed;
+  public Simulation(RunSpec spec, Sabotage sabotage, Consumer<String> transcript) {
+    if (spec.trial() != Trial.PLACEMENT && spec.trial() != Trial.GUARANTEES) {
+      throw new IllegalArgumentException("this test cannot run " + spec.text());
+    }
+    this.spec = spec;
     this.transcript = transcript;
+    long seed = spec.seed();
     Random random = new Random(seed * 0x9E3779B97F4A7C15L + 1);
-    boolean mixed = ClusterSetup.isMixed(seed);
-    this.topology = Topology.of(seed);
-    boolean defaults = topology.isPresent() && random.nextInt(5) == 0;
-    int slowest = mixed || topology.isPresent() ? 2 : 0;
-    this.timing =
-        defaults
-            ? DefaultPolicy.POLICY.timing()
-            : timing(random, slowest, topology.isPresent() ? 240 : 20);
-    Faults faults = drawFaults(random, seed, timing);
-    ClusterSetup clusterSetup = drawSetup(random, seed).with(moves);
-    List<Group> groups = groups(random, clusterSetup, seed);
-    if (topology.isPresent()
-        && moves != GroupMoves.AS_HEARTBEAT
-        && (defaults || random.nextInt(3) == 0)) {
-      clusterSetup = clusterSetup.with(GroupMoves.defaultFor(clusterSetup.size(), groups));
+    this.timing = drawTiming(random);
+    Faults faults = drawFaults(random);
+    ClusterSetup drawn = drawSetup(random);
+    List<Group> groups = drawGroups(random, drawn);
+    ClusterSetup clusterSetup =
+        drawn.with(spec.moves().orElseGet(() -> GroupMoves.defaultFor(drawn.size(), groups)));
+    if (testsGuarantees() && !usesHeartbeat3Protocol() && !spec.has(RunFeature.DEFAULT_SETTINGS)) {
+      RunSpec.skipDraw(random);
     }
     transcript.accept(
-        "seed %d: %s %s groups %s%n  %s".formatted(seed, timing, clusterSetup, groups, faults));
-    // Digests take most of the CPU time, so only some runs use SHA-1.
-    Method method = seed % 4 == 0 && topology.isEmpty() ? Method.SHA1 : Method.CRC;
+        "seed %d: %s%n  %s %s groups %s%n  %s"
+            .formatted(seed, spec.text(), timing, clusterSetup, groups, faults));
+    Method method = spec.has(RunFeature.SHA1) ? Method.SHA1 : Method.CRC;
     this.world =
         new World(random, faults, timing, clusterSetup, groups, sabotage, method, transcript);
     this.faultRandom = new Random(random.nextLong());
     this.chaos = new Chaos(world, faultRandom);
-    this.pingChaos = new PingChaos(world, seed);
+    this.pingChaos = new PingChaos(world, spec);
     this.leaseChaos = new LeaseChaos(world, seed);
-    this.restartChaos = new RestartChaos(world, seed, chaos::start);
+    this.restartChaos =
+        new RestartChaos(world, seed, spec.has(RunFeature.PLANNED_RESTARTS), chaos::start);
     this.fenceCommands = new FenceCommandChaos(world, seed);
     this.stateDirectories = new StateDirectoryChaos(world, seed, chaos::start);
     this.watchdogs = new WatchdogChaos(world, seed);
-    this.clears = new ClearChaos(world, seed);
-    this.delays =
-        Optional.of(new DelayChaos(world, seed, chaos)).filter(_ -> DelayChaos.appliesTo(seed));
+    this.clears = new ClearChaos(world, spec);
+    this.delays = ifEnabled(RunFeature.LONG_DELAYS, () -> new DelayChaos(world, seed, chaos));
     installFencing();
-    this.tiebreakChaos = new TiebreakChaos(world, seed);
-    this.healthChaos = new HealthChaos(world, seed);
-    this.serviceChaos = new ServiceChaos(world, seed);
-    this.plannedMove = new PlannedMove(world, seed);
-    this.idleNodeFailure = new IdleNodeFailure(world, seed);
-    if (ClusterSetup.switchesReleases(seed)) {
+    this.tiebreakChaos = new TiebreakChaos(world, spec);
+    this.healthChaos = new HealthChaos(world, spec);
+    this.serviceChaos = new ServiceChaos(world, spec);
+    this.plannedMove = new PlannedMove(world, spec);
+    this.idleNodeFailure = new IdleNodeFailure(world, spec);
+    if (spec.has(RunFeature.RELEASE_SWITCHES)) {
       world.randomizeReleases(new Random(seed * 0x9E3779B97F4A7C15L + 7));
     }
     this.absentNodes = drawAbsentNodes();
     this.recovery = new RecoveryCheck(world, restartChaos);
-    this.hostChaos = topology.map(_ -> new HostChaos(world, seed, serviceChaos));
-    this.offlineApply = createOfflineApply();
+    this.hostChaos =
+        testsGuarantees()
+            ? Optional.of(new HostChaos(world, seed, serviceChaos))
+            : Optional.empty();
+    this.offlineApply = ifEnabled(RunFeature.OFFLINE_APPLY, this::createOfflineApply);
     this.adminChaos =
-        Optional.of(new AdminChaos(world, seed, chaos)).filter(_ -> seed >= AdminChaos.SEEDS_FROM);
-    if (topology.isPresent()) {
+        ifEnabled(RunFeature.ADMINISTRATION, () -> new AdminChaos(world, spec, chaos));
+    if (testsGuarantees()) {
       world.repairStatusScripts();
     }
-    if (defaults) {
+    if (spec.has(RunFeature.DEFAULT_SETTINGS)) {
       useDefaults();
     }
   }
 
-  private Optional<OfflineApplyChaos> createOfflineApply() {
-    return hostChaos
-        .filter(_ -> OfflineApplyChaos.appliesTo(seed))
-        .map(it -> new OfflineApplyChaos(world, seed, chaos, it, serviceChaos));
+  private boolean testsGuarantees() {
+    return spec.trial() == Trial.GUARANTEES;
+  }
+
+  private boolean usesHeartbeat3Protocol() {
+    return spec.moves().equals(Optional.of(GroupMoves.AS_HEARTBEAT));
+  }
+
+  private <T> Optional<T> ifEnabled(RunFeature feature, Supplier<T> generator) {
+    return spec.has(feature) ? Optional.of(generator.get()) : Optional.empty();
+  }
+
+  private OfflineApplyChaos createOfflineApply() {
+    return new OfflineApplyChaos(world, spec.seed(), chaos, hostChaos.orElseThrow(), serviceChaos);
   }
 
   /** Uses its own random generator, so that the other faults of a seed are unaffected. */
   private void installFencing() {
-    Random random = new Random(seed * 0x9E3779B97F4A7C15L + 2);
-    boolean drawn = !world.clusterSetup().hasHeartbeat3() && random.nextInt(4) == 0;
-    Row row = topology.map(Topology::row).orElse(drawn ? Row.FENCING : Row.PLAIN);
+    Random random = new Random(spec.seed() * 0x9E3779B97F4A7C15L + 2);
+    RunSpec.skipDraw(random);
+    Row row = spec.topology().row();
     if (row == Row.FENCING) {
       // With a longer deadtime, every attempt could exceed the device's time limit.
       long deadtime =
-          Math.min(timing.deadtime().toNanos(), (topology.isPresent() ? 10 : 20) * Time.SECOND);
+          Math.min(timing.deadtime().toNanos(), (testsGuarantees() ? 10 : 20) * Time.SECOND);
       world.installFences(SimulatedFences.Quality.draw(random, deadtime), random);
     }
     world.setSelfFence(row == Row.WATCHDOG);
   }
 
-  private static Faults drawFaults(Random random, long seed, Timing timing) {
+  private Faults drawFaults(Random random) {
     Faults drawn = Faults.draw(random, timing.deadtime().toNanos());
-    if (!ClusterSetup.isMixed(seed)) {
+    if (!spec.has(RunFeature.HEARTBEAT3)) {
       return drawn;
     }
     return random.nextInt(3) == 0 ? drawn.withoutFailures() : drawn.withHonestScripts();
@@ -227,26 +238,21 @@ public final class Simulation {
     world.setProbesAddresses(DefaultPolicy.POLICY.probesAddresses());
   }
 
-  private static ClusterSetup drawSetup(Random random, long seed) {
-    if (ClusterSetup.isMixed(seed)) {
-      return ClusterSetup.mixed(random, seed % 2 == 0);
+  private ClusterSetup drawSetup(Random random) {
+    if (spec.has(RunFeature.HEARTBEAT3)) {
+      return ClusterSetup.mixed(random, spec.seed() % 2 == 0);
     }
-    if (ClusterSetup.isMultiNodeSeed(seed)) {
-      return MultiNodeSetups.drawSetup(random, seed);
+    if (spec.topology().machines() > 2) {
+      return MultiNodeSetups.drawSetup(random, spec.topology());
     }
     return ClusterSetup.heartbeat4jOnly(Failback.values()[random.nextInt(3)]);
   }
 
-  public static Report run(long seed, Sabotage sabotage, Consumer<String> transcript) {
-    return run(seed, ClusterSetup.moves(seed), sabotage, transcript);
-  }
-
-  /** Runs the seed with the given rule for which groups move together. */
-  static Report run(long seed, GroupMoves moves, Sabotage sabotage, Consumer<String> transcript) {
-    if (seed >= ReloadTrial.SEEDS_FROM) {
-      return ReloadTrial.run(seed, moves, sabotage, transcript);
+  public static Report run(RunSpec spec, Sabotage sabotage, Consumer<String> transcript) {
+    if (spec.trial() == Trial.RELOADS) {
+      return ReloadTrial.run(spec, sabotage, transcript);
     }
-    Simulation simulation = new Simulation(seed, moves, sabotage, transcript);
+    Simulation simulation = new Simulation(spec, sabotage, transcript);
     Optional<String> failure = Optional.empty();
     try {
       simulation.run();
@@ -257,10 +263,18 @@ public final class Simulation {
         transcript.accept("    at " + element);
       }
     }
-    return Report.of(seed, failure, simulation.world, simulation.chaos.restarts());
+    return Report.of(spec, failure, simulation.world, simulation.chaos.restarts());
   }
 
-  private static Timing timing(Random random, int slowest, int retransmitMillisMin) {
+  private Timing drawTiming(Random random) {
+    if (testsGuarantees()) {
+      RunSpec.skipDraw(random);
+    }
+    if (spec.has(RunFeature.DEFAULT_SETTINGS)) {
+      return DefaultPolicy.POLICY.timing();
+    }
+    int slowest = spec.has(RunFeature.HEARTBEAT3) || testsGuarantees() ? 2 : 0;
+    int retransmitMillisMin = testsGuarantees() ? 240 : 20;
     Duration keepalive = KEEPALIVES[slowest + random.nextInt(KEEPALIVES.length - slowest)];
     Duration deadtime = keepalive.multipliedBy(3 + random.nextInt(8));
     // Many installations wait two minutes for the network, whatever their deadtime.
@@ -276,14 +290,14 @@ public final class Simulation {
         Duration.ofMillis(retransmitMillisMin + random.nextInt(250 - retransmitMillisMin)));
   }
 
-  private static List<Group> groups(Random random, ClusterSetup clusterSetup, long seed) {
-    if (seed >= Topology.SEEDS_FROM) {
-      Random separate = new Random(seed * 0x9E3779B97F4A7C15L + 31);
+  private List<Group> drawGroups(Random random, ClusterSetup clusterSetup) {
+    if (testsGuarantees()) {
+      Random separate = new Random(spec.seed() * 0x9E3779B97F4A7C15L + 31);
       // Heartbeat 3 takes its own lines whatever its peer holds, so the manual excludes that.
-      boolean tied = clusterSetup.moves() != GroupMoves.AS_HEARTBEAT && separate.nextInt(12) == 0;
+      boolean tied = !usesHeartbeat3Protocol() && separate.nextInt(12) == 0;
       return new Haresources(random, clusterSetup).draw(tied);
     }
-    if (ClusterSetup.hasManyGroups(seed)) {
+    if (spec.has(RunFeature.MANY_GROUPS)) {
       return manyGroups();
     }
     if (clusterSetup.isMultiNode()) {
@@ -308,11 +322,10 @@ public final class Simulation {
         .toList();
   }
 
-  /** Runs the seed up to the healing with another placement; throws if a check fails. */
+  /** Runs up to the healing with another placement; throws if a check fails. */
   public static void runFaultPhase(
-      long seed, PlacementFactory placement, Consumer<String> transcript) {
-    Simulation simulation =
-        new Simulation(seed, ClusterSetup.moves(seed), Sabotage.NONE, transcript);
+      RunSpec spec, PlacementFactory placement, Consumer<String> transcript) {
+    Simulation simulation = new Simulation(spec, Sabotage.NONE, transcript);
     simulation.world.setPlacement(placement);
     simulation.injectFaults();
   }
@@ -329,10 +342,10 @@ public final class Simulation {
     if (offlineApply.isPresent()) {
       offlineApply.get().begin();
       world.machines().stream()
-          .filter(it -> (seed + it.index()) % 2 == 0)
+          .filter(it -> (spec.seed() + it.index()) % 2 == 0)
           .forEach(it -> it.scripts().runShortOfResources());
     }
-    if (topology.isPresent()) {
+    if (testsGuarantees()) {
       fenceCommands.begin();
       stateDirectories.begin();
       watchdogs.begin();
@@ -391,7 +404,7 @@ public final class Simulation {
       delays.get().disturbHealthyCluster();
       awaitLiveness();
     }
-    if (topology.isPresent()) {
+    if (testsGuarantees()) {
       requireServiceUnderOneWayCut();
       return;
     }
@@ -475,14 +488,15 @@ public final class Simulation {
     idleNodeFailure.awaitFailuresForgotten();
     if (offlineApply.isPresent()) {
       Haresources editor = hostChaos.orElseThrow().editor();
-      new OutdatedNodeTrial(world, seed, chaos, recovery, editor, serviceChaos, livenessBound())
+      new OutdatedNodeTrial(
+              world, spec.seed(), chaos, recovery, editor, serviceChaos, livenessBound())
           .run(this::awaitFinalPlacement);
     }
-    new RestartWithAbsentNode(world, seed, chaos).check(this::awaitFinalPlacement);
+    new RestartWithAbsentNode(world, spec.seed(), chaos).check(this::awaitFinalPlacement);
     adminChaos.ifPresent(it -> it.verifyRandomSetting(this::awaitLiveness, livenessBound()));
     CleanStopTrial cleanStop = new CleanStopTrial(world);
-    if (CleanStopTrial.appliesTo(seed)) {
-      cleanStop.runAndHeal(seed, chaos);
+    if (spec.has(RunFeature.CLEAN_STOP)) {
+      cleanStop.runAndHeal(spec.seed(), chaos);
       awaitFinalPlacement(world.machines());
     }
     if (!world.clusterSetup().isMultiNode() || !world.clusterSetup().quorum()) {
@@ -631,7 +645,7 @@ public final class Simulation {
     if (world.clusterSetup().hasHeartbeat3()
         || world.clusterSetup().isMultiNode()
         || restartChaos.isEnabled()
-        || topology.isPresent()) {
+        || testsGuarantees()) {
       // The cluster may only appear settled: nodes may not have seen each other yet, one may
       // just have stalled or be about to restart, and Heartbeat 3 hands over a group half a
       // minute after its start failed.
@@ -737,9 +751,5 @@ public final class Simulation {
   private boolean areRunningAllGroups(List<Machine> machines) {
     return world.groups().stream()
         .allMatch(g -> machines.stream().anyMatch(m -> m.scripts().runsAll(g.name())));
-  }
-
-  long seed() {
-    return seed;
   }
 }

@@ -1,19 +1,15 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.sim.trials.ReloadTrial;
 import heartbeat4j.sim.world.Row;
 import java.util.List;
-import java.util.Optional;
 
 /**
- * The cluster of a seed from {@link #SEEDS_FROM} on. Consecutive seeds cycle through the rows of
- * the guarantee table, and within each row through its cluster sizes.
+ * The cluster of a run: its protection and its size.
  *
  * @param machines witnesses included
  */
 public record Topology(Row row, int machines, int witnesses, boolean quorum) {
-  public static final long SEEDS_FROM = 8_000_000_000_000_000L;
-
+  /** The clusters that cover the guarantee table; pairs are listed twice where they are common. */
   private static final List<Topology> ALL =
       List.of(
           new Topology(Row.FENCING, 2, 0, true),
@@ -34,24 +30,36 @@ public record Topology(Row row, int machines, int witnesses, boolean quorum) {
           new Topology(Row.PLAIN, 2, 0, true),
           new Topology(Row.PLAIN, 5, 0, false));
 
-  public static Optional<Topology> of(long seed) {
-    if (seed < SEEDS_FROM) {
-      return Optional.empty();
+  public Topology {
+    boolean majority = machines > 2 && quorum;
+    boolean fitsRow =
+        switch (row) {
+          case FENCING -> true;
+          case WATCHDOG -> majority;
+          case QUORUM -> quorum;
+          case PLAIN -> !majority;
+        };
+    if (!fitsRow || (machines == 2 && (witnesses > 0 || !quorum))) {
+      throw new IllegalArgumentException(
+          "row %s has no cluster of %d machines with %d witnesses and quorum %s"
+              .formatted(row, machines, witnesses, quorum ? "on" : "off"));
     }
-    if (seed >= ReloadTrial.SEEDS_FROM) {
-      List<Topology> safe = ALL.stream().filter(it -> Row.SAFE.contains(it.row())).toList();
-      return Optional.of(safe.get((int) (seed % safe.size())));
-    }
-    Row[] rows = Row.values();
-    long number = seed - SEEDS_FROM;
-    Row row = rows[(int) (number % rows.length)];
-    List<Topology> choice = ALL.stream().filter(it -> it.row() == row).toList();
-    return Optional.of(choice.get((int) (number / rows.length % choice.size())));
   }
 
-  /** The {@code number}th seed of a row. */
-  public static long seed(Row row, long number) {
-    return SEEDS_FROM + number * Row.values().length + row.ordinal();
+  static List<Topology> in(List<Row> rows) {
+    return ALL.stream().filter(it -> rows.contains(it.row())).toList();
+  }
+
+  /** Consecutive numbers cycle through the rows, and within each row through its clusters. */
+  public static Topology inTurn(long number) {
+    Row[] rows = Row.values();
+    List<Topology> choice = in(List.of(rows[(int) (number % rows.length)]));
+    return choice.get((int) (number / rows.length % choice.size()));
+  }
+
+  /** Five hosts, whose ha.cf files stay in this row whatever else they change. */
+  static Topology ofMemberChanges(Row row) {
+    return new Topology(row, 5, 0, row != Row.PLAIN);
   }
 
   public boolean hasTiebreaker() {

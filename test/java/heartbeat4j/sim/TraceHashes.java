@@ -5,7 +5,7 @@ import heartbeat4j.sim.world.World;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Prints the trace hashes of the given seeds, so that runs in different JVMs can be compared. */
+/** Prints the trace hashes of the fixed pairs with these seeds, so that JVMs can be compared. */
 final class TraceHashes {
   private TraceHashes() {}
 
@@ -23,8 +23,14 @@ final class TraceHashes {
     return lines;
   }
 
+  static Simulation.Report run(long seed) {
+    RunSpec spec =
+        FixedRuns.read("pairs").stream().filter(it -> it.seed() == seed).findFirst().orElseThrow();
+    return Simulation.run(spec, Sabotage.NONE, World.NO_TRANSCRIPT);
+  }
+
   private static String line(long seed) {
-    Simulation.Report report = Simulation.run(seed, Sabotage.NONE, World.NO_TRANSCRIPT);
+    Simulation.Report report = run(seed);
     return "%d %016x %d".formatted(seed, report.traceHash(), report.packets());
   }
 }

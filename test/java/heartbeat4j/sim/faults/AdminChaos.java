@@ -8,7 +8,8 @@ import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.model.status.AdminStatus;
 import heartbeat4j.protocol.model.step.Event;
-import heartbeat4j.sim.Topology;
+import heartbeat4j.sim.RunFeature;
+import heartbeat4j.sim.RunSpec;
 import heartbeat4j.sim.world.Machine;
 import heartbeat4j.sim.world.ResourceSlot;
 import heartbeat4j.sim.world.Time;
@@ -27,8 +28,6 @@ import java.util.stream.Stream;
  * cluster has healed, one of the three is set again and must have exactly its documented effect.
  */
 public final class AdminChaos {
-  /** Seeds from here on have the clusters of {@link Topology}, plus these commands. */
-  public static final long SEEDS_FROM = 1_000_000_000_000_000_000L;
 
   /** Each yields two settings, which together exceed what a node stores of ended ones. */
   private static final int SPARE_LINES = 17;
@@ -36,24 +35,23 @@ public final class AdminChaos {
   private final World world;
   private final Random random;
   private final Chaos chaos;
-  private final long seed;
+  private final RunSpec spec;
 
   /** In half of the runs, this operator alone begins and ends maintenance. */
   private Optional<ManualMoves> manualMoves = Optional.empty();
 
   private boolean healed;
 
-  public AdminChaos(World world, long seed, Chaos chaos) {
+  public AdminChaos(World world, RunSpec spec, Chaos chaos) {
     this.world = world;
-    this.random = new Random(seed * 0x9E3779B97F4A7C15L + 41);
+    this.random = new Random(spec.seed() * 0x9E3779B97F4A7C15L + 41);
     this.chaos = chaos;
-    this.seed = seed;
+    this.spec = spec;
   }
 
   public void begin(HostChaos reloads) {
-    if (new Random(seed * 0x9E3779B97F4A7C15L + 42).nextBoolean()
-        && !world.mayUseHeartbeat3Protocol()) {
-      manualMoves = Optional.of(new ManualMoves(world, seed, reloads));
+    if (spec.has(RunFeature.MANUAL_MOVES) && !world.mayUseHeartbeat3Protocol()) {
+      manualMoves = Optional.of(new ManualMoves(world, spec.seed(), reloads));
       manualMoves.get().begin();
     }
     long mean = (1 + random.nextInt(4)) * deadtime() / 2;
@@ -129,7 +127,7 @@ public final class AdminChaos {
       case STANDBY -> verifyStandby(bound);
       case DISABLED -> verifyDisable(bound);
     }
-    if (new Random(seed * 0x9E3779B97F4A7C15L + 43).nextInt(8) == 0) {
+    if (new Random(spec.seed() * 0x9E3779B97F4A7C15L + 43).nextInt(8) == 0) {
       verifyEndedSettingStaysOff(bound);
     }
     heal(bound);

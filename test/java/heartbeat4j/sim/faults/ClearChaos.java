@@ -2,7 +2,8 @@ package heartbeat4j.sim.faults;
 
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.step.Event.OperatorCommand;
-import heartbeat4j.sim.Topology;
+import heartbeat4j.sim.RunFeature;
+import heartbeat4j.sim.RunSpec;
 import heartbeat4j.sim.world.Machine;
 import heartbeat4j.sim.world.World;
 import java.util.Random;
@@ -14,11 +15,11 @@ public final class ClearChaos {
   private final boolean enabled;
   private boolean healed;
 
-  public ClearChaos(World world, long seed) {
+  public ClearChaos(World world, RunSpec spec) {
     this.world = world;
-    this.random = new Random(seed * 0x9E3779B97F4A7C15L + 97);
-    // The runs of the fixed seeds are kept.
-    this.enabled = seed % Topology.SEEDS_FROM >= DelayChaos.SEEDS_FROM && random.nextInt(3) == 0;
+    this.random = new Random(spec.seed() * 0x9E3779B97F4A7C15L + 97);
+    RunSpec.skipDraw(random);
+    this.enabled = spec.has(RunFeature.CLEARS);
   }
 
   public void begin() {

@@ -2,9 +2,7 @@ package heartbeat4j.sim.faults;
 
 import heartbeat4j.protocol.model.Holdings;
 import heartbeat4j.protocol.model.step.Event;
-import heartbeat4j.sim.Topology;
 import heartbeat4j.sim.world.Machine;
-import heartbeat4j.sim.world.Row;
 import heartbeat4j.sim.world.SimulatedFences;
 import heartbeat4j.sim.world.Time;
 import heartbeat4j.sim.world.World;
@@ -16,8 +14,6 @@ import java.util.Random;
  * network delay. The delays are mixed with the faults that make an outdated heartbeat dangerous.
  */
 public final class DelayChaos {
-  /** The offset within each range of seeds; the runs of the fixed seeds below it are kept. */
-  public static final long SEEDS_FROM = 2_000_000_000L;
 
   private static final int DEADTIMES_MAX = 12;
 
@@ -32,11 +28,6 @@ public final class DelayChaos {
     this.world = world;
     this.random = new Random(seed * 0x9E3779B97F4A7C15L + 83);
     this.chaos = chaos;
-  }
-
-  public static boolean appliesTo(long seed) {
-    return seed % Topology.SEEDS_FROM >= SEEDS_FROM
-        && Topology.of(seed).filter(it -> Row.SAFE.contains(it.row())).isPresent();
   }
 
   /** Half of the runs have no delays in this phase, so that the other faults also occur alone. */

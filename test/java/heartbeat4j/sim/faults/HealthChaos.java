@@ -7,6 +7,8 @@ import heartbeat4j.protocol.model.policy.Failback;
 import heartbeat4j.protocol.model.policy.HealthRules;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.sim.RunFeature;
+import heartbeat4j.sim.RunSpec;
 import heartbeat4j.sim.checks.Verifier;
 import heartbeat4j.sim.world.Machine;
 import heartbeat4j.sim.world.NodeProgram;
@@ -26,7 +28,7 @@ import java.util.TreeMap;
  * are unaffected.
  */
 public final class HealthChaos {
-  /** One run in this many has health checks. */
+  /** One run in this many watches a network interface. */
   private static final int ONE_IN = 4;
 
   private final World world;
@@ -34,15 +36,15 @@ public final class HealthChaos {
   private final Random interfaceRandom;
   private boolean healed;
 
-  public HealthChaos(World world, long seed) {
+  public HealthChaos(World world, RunSpec spec) {
     this.world = world;
-    this.random = new Random(seed * 0x9E3779B97F4A7C15L + 6);
-    boolean drawn = random.nextInt(ONE_IN) == 0;
-    if (drawn || world.sabotage().breaksHealth()) {
+    this.random = new Random(spec.seed() * 0x9E3779B97F4A7C15L + 6);
+    RunSpec.skipDraw(random);
+    if (spec.has(RunFeature.HEALTH_CHECKS) || world.sabotage().breaksHealth()) {
       world.setHealthChecks(
           rules(), world.timing().keepalive().toNanos() * (1 + random.nextInt(3)));
     }
-    this.interfaceRandom = new Random(seed * 0x9E3779B97F4A7C15L + 12);
+    this.interfaceRandom = new Random(spec.seed() * 0x9E3779B97F4A7C15L + 12);
     if (interfaceRandom.nextInt(ONE_IN) == 0 && !world.sabotage().breaksHealth()) {
       GroupName one = world.groups().getFirst().name();
       world

@@ -1,7 +1,6 @@
 package heartbeat4j.sim.faults;
 
 import heartbeat4j.protocol.model.resource.Group;
-import heartbeat4j.sim.Topology;
 import heartbeat4j.sim.world.Haresources;
 import heartbeat4j.sim.world.Machine;
 import heartbeat4j.sim.world.World;
@@ -16,8 +15,6 @@ import java.util.Random;
  * a later command, at the latest after the healing.
  */
 public final class OfflineApplyChaos {
-  /** The offset within each range of seeds; the runs of the fixed seeds below it are kept. */
-  public static final long SEEDS_FROM = 1_000_000_000;
 
   private final World world;
   private final Chaos chaos;
@@ -37,10 +34,6 @@ public final class OfflineApplyChaos {
     this.services = services;
     random = new Random(seed * 0x9E3779B97F4A7C15L + 53);
     editor = reloads.editor();
-  }
-
-  public static boolean appliesTo(long seed) {
-    return seed >= Topology.SEEDS_FROM && seed % Topology.SEEDS_FROM >= SEEDS_FROM;
   }
 
   public void begin() {

@@ -3,8 +3,9 @@ package heartbeat4j.sim.faults;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.policy.Failback;
 import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.sim.RunFeature;
+import heartbeat4j.sim.RunSpec;
 import heartbeat4j.sim.checks.Verifier;
-import heartbeat4j.sim.world.ClusterSetup;
 import heartbeat4j.sim.world.Machine;
 import heartbeat4j.sim.world.Time;
 import heartbeat4j.sim.world.World;
@@ -12,7 +13,7 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * Makes ping nodes unreachable from single machines, in the seeds that have them. After healing,
+ * Makes ping nodes unreachable from single machines, in the runs that have them. After healing,
  * verifies that groups follow connectivity in a pair, and stay in place in a larger cluster.
  */
 public final class PingChaos {
@@ -20,10 +21,10 @@ public final class PingChaos {
   private final Random random;
   private boolean healed;
 
-  public PingChaos(World world, long seed) {
+  public PingChaos(World world, RunSpec spec) {
     this.world = world;
-    this.random = new Random(seed * 31 + 5);
-    if (ClusterSetup.hasPingNodes(seed)) {
+    this.random = new Random(spec.seed() * 31 + 5);
+    if (spec.has(RunFeature.PING_NODES)) {
       world.setPingNodes(random.nextBoolean() ? new String[] {"router"} : twoPingNodes());
     }
   }

@@ -2,6 +2,7 @@ package heartbeat4j.sim.faults;
 
 import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.policy.AddressLease;
+import heartbeat4j.sim.RunSpec;
 import heartbeat4j.sim.sabotage.Sabotage;
 import heartbeat4j.sim.world.Machine;
 import heartbeat4j.sim.world.Time;
@@ -19,7 +20,7 @@ import java.util.function.Consumer;
  * unaffected.
  */
 public final class RestartChaos {
-  /** One run in this many has planned restarts. */
+  /** One planned restart in this many is withdrawn. */
   private static final int ONE_IN = 4;
 
   /** A daemon announces its restart for this long at most before it exits or gives up. */
@@ -39,16 +40,18 @@ public final class RestartChaos {
   private boolean healed;
 
   /**
-   * Decides whether this run has planned restarts.
+   * Observes the planned restarts of a cluster.
    *
+   * @param enabled whether {@link #begin} also injects them
    * @param starter starts a daemon, unless the machine is to stay off
    */
-  public RestartChaos(World world, long seed, Consumer<Machine> starter) {
+  public RestartChaos(World world, long seed, boolean enabled, Consumer<Machine> starter) {
     this.world = world;
     this.random = new Random(seed * 0x9E3779B97F4A7C15L + 4);
     this.withdrawals = new Random(~seed * 0x9E3779B97F4A7C15L);
     this.starter = starter;
-    this.enabled = random.nextInt(ONE_IN) == 0 || breaksRestarts(world.sabotage());
+    RunSpec.skipDraw(random);
+    this.enabled = enabled || breaksRestarts(world.sabotage());
     world.machines().forEach(m -> m.whenExitedForRestart(until -> onExitedForRestart(m, until)));
   }
 

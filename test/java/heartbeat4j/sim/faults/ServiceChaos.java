@@ -3,6 +3,8 @@ package heartbeat4j.sim.faults;
 import heartbeat4j.protocol.model.policy.Monitor;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.sim.RunFeature;
+import heartbeat4j.sim.RunSpec;
 import heartbeat4j.sim.checks.Verifier;
 import heartbeat4j.sim.sabotage.Sabotage;
 import heartbeat4j.sim.world.Machine;
@@ -23,8 +25,6 @@ import java.util.Random;
  * of a seed are unaffected.
  */
 public final class ServiceChaos {
-  /** One run in this many has crashing services. */
-  private static final int ONE_IN = 4;
 
   private final World world;
   private final Random random;
@@ -32,14 +32,14 @@ public final class ServiceChaos {
   private final List<Monitor> monitors = new ArrayList<>();
   private boolean healed;
 
-  public ServiceChaos(World world, long seed) {
+  public ServiceChaos(World world, RunSpec spec) {
     this.world = world;
-    this.random = new Random(seed * 0x9E3779B97F4A7C15L + 7);
-    this.applicationRandom = new Random(seed * 0x9E3779B97F4A7C15L + 0x51C4);
-    boolean drawn = random.nextInt(ONE_IN) == 0;
+    this.random = new Random(spec.seed() * 0x9E3779B97F4A7C15L + 7);
+    this.applicationRandom = new Random(spec.seed() * 0x9E3779B97F4A7C15L + 0x51C4);
+    RunSpec.skipDraw(random);
     // Heartbeat 3 does not monitor services.
     if (!world.clusterSetup().hasHeartbeat3()
-        && (drawn || world.sabotage() == Sabotage.NOTHING_IS_MONITORED)) {
+        && (spec.has(RunFeature.MONITORS) || world.sabotage() == Sabotage.NOTHING_IS_MONITORED)) {
       world.groups().forEach(group -> monitors.add(drawMonitor(group)));
       if (applicationRandom.nextBoolean()) {
         world.groups().forEach(this::addApplicationCheck);

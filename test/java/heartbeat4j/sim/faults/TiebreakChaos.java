@@ -3,7 +3,7 @@ package heartbeat4j.sim.faults;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.policy.FlapLimit;
 import heartbeat4j.protocol.model.policy.Tiebreaker;
-import heartbeat4j.sim.Topology;
+import heartbeat4j.sim.RunSpec;
 import heartbeat4j.sim.world.Machine;
 import heartbeat4j.sim.world.Time;
 import heartbeat4j.sim.world.World;
@@ -23,16 +23,14 @@ public final class TiebreakChaos {
   private final Random random;
   private boolean healed;
 
-  public TiebreakChaos(World world, long seed) {
+  public TiebreakChaos(World world, RunSpec spec) {
     this.world = world;
-    this.random = new Random(seed * 0x9E3779B97F4A7C15L + 5);
+    this.random = new Random(spec.seed() * 0x9E3779B97F4A7C15L + 5);
     int moves = random.nextInt(6);
     long period = deadtime() * (2 + random.nextInt(8));
     world.setFlaps(moves < 2 ? FlapLimit.OFF : new FlapLimit(moves, Duration.ofNanos(period)));
-    // Fencing settles a split by itself, and Heartbeat 3 has no tie-breaker.
-    boolean pair = !world.clusterSetup().isMultiNode() && !world.clusterSetup().hasHeartbeat3();
-    boolean drawn = pair && world.fences().isEmpty() && random.nextInt(4) == 0;
-    if (Topology.of(seed).map(Topology::hasTiebreaker).orElse(drawn)) {
+    if (spec.topology().hasTiebreaker()) {
+      RunSpec.skipDraw(random);
       world.setTiebreaker(new Tiebreaker(ADDRESSES.subList(0, 1 + random.nextInt(3))));
     }
   }

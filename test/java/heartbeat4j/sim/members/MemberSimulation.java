@@ -4,6 +4,8 @@ import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.status.MemberObstacle;
 import heartbeat4j.protocol.model.step.Event.OperatorCommand;
+import heartbeat4j.sim.RunFeature;
+import heartbeat4j.sim.RunSpec;
 import heartbeat4j.sim.checks.Verifier;
 import heartbeat4j.sim.checks.Violation;
 import heartbeat4j.sim.faults.Chaos;
@@ -27,10 +29,10 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Runs one seed in which an operator changes members, witnesses, quorum and fencing, mixed with
- * faults. Each machine gets and loads each file at a random time, or never. The operator keeps only
- * to the manual's assumptions. After healing, following {@code ha status} must restore the service.
- * Some runs then let a node with outdated files return.
+ * One run in which an operator changes members, witnesses, quorum and fencing, mixed with faults.
+ * Each machine gets and loads each file at a random time, or never. The operator keeps only to the
+ * manual's assumptions. After healing, following {@code ha status} must restore the service. Some
+ * runs then let a node with outdated files return.
  */
 final class MemberSimulation {
   /** Marks a failure of liveness, as opposed to one of safety. */
@@ -40,18 +42,6 @@ final class MemberSimulation {
       ClusterSetup.nodeNames(5).stream().map(NodeName::of).toList();
   private static final List<Group> LINES =
       List.of(World.group("alice", "disk", "web"), World.group("bob", "mail"));
-
-  /** Most runs use the rows in which every second start is a violation. */
-  private static final List<Row> ROWS =
-      List.of(
-          Row.FENCING,
-          Row.FENCING,
-          Row.WATCHDOG,
-          Row.FENCING,
-          Row.FENCING,
-          Row.WATCHDOG,
-          Row.QUORUM,
-          Row.PLAIN);
 
   /** The mean time until an owner fails while it has yet to load a change. */
   private static final int SECONDS_PER_OWNER_FAULT = 10;
@@ -74,36 +64,38 @@ final class MemberSimulation {
   /** The machines that have been members while the cluster was settled. */
   private final List<NodeName> established = new ArrayList<>();
 
-  private MemberSimulation(long seed, Sabotage sabotage, Consumer<String> transcript) {
+  private MemberSimulation(RunSpec spec, Sabotage sabotage, Consumer<String> transcript) {
+    if (spec.trial() != RunSpec.Trial.MEMBERS) {
+      throw new IllegalArgumentException("this test cannot run " + spec.text());
+    }
+    long seed = spec.seed();
     random = new Random(seed * 0x9E3779B97F4A7C15L + 41);
-    row = ROWS.get(Math.floorMod(seed, ROWS.size()));
-    waitForAll = Math.floorMod(seed, 5) == 4;
-    outdatedNodeReturns = Math.floorMod(seed, 7) < 2;
+    row = spec.topology().row();
+    waitForAll = spec.has(RunFeature.WAIT_FOR_ALL);
+    outdatedNodeReturns = spec.has(RunFeature.OUTDATED_MEMBER);
     files.add(Stream.generate(this::drawFile).filter(this::keepsRow).findFirst().orElseThrow());
     Faults faults = withoutSuspends(Faults.draw(random, EditedCluster.TIMING.deadtime().toNanos()));
-    transcript.accept("seed %d: %s %s%n  %s".formatted(seed, row, target(), faults));
+    transcript.accept("seed %d: %s %s%n  %s".formatted(seed, spec.text(), target(), faults));
     cluster = new EditedCluster(random, faults, target(), LINES, sabotage, transcript);
     world = cluster.world();
     world.repairStatusScripts();
-    if (Math.floorMod(seed, 3) == 1) {
+    if (spec.has(RunFeature.UNICAST)) {
       world.network().useUnicast();
     }
     chaos = new Chaos(world, new Random(random.nextLong()));
-    restarts = new RestartChaos(world, seed, chaos::start);
+    restarts = new RestartChaos(world, seed, spec.has(RunFeature.PLANNED_RESTARTS), chaos::start);
     stateDirectories = new StateDirectoryChaos(world, seed, chaos::start);
     fenceCommands = new FenceCommandChaos(world, seed);
   }
 
-  /** Returns the failure with its replay command, if the seed fails. */
-  static Optional<String> run(long seed, Sabotage sabotage, Consumer<String> transcript) {
+  /** Returns the failure with its replay command, if the run fails. */
+  static Optional<String> run(RunSpec spec, Sabotage sabotage, Consumer<String> transcript) {
     try {
-      new MemberSimulation(seed, sabotage, transcript).run();
+      new MemberSimulation(spec, sabotage, transcript).run();
       return Optional.empty();
     } catch (RuntimeException e) {
       Stream.of(e.getStackTrace()).forEach(it -> transcript.accept("    at " + it));
-      return Optional.of(
-          "seed %d: %s; replay: mvn test -Dtest=MemberSimulationTest -Dsim.seed=%d"
-              .formatted(seed, e, seed));
+      return Optional.of(spec.replayLine(e.toString(), "MemberSimulationTest"));
     }
   }
 

@@ -5,13 +5,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.SkippedTests;
 import heartbeat4j.sim.Campaign;
+import heartbeat4j.sim.FixedRuns;
+import heartbeat4j.sim.RunGenerator;
+import heartbeat4j.sim.RunSelection;
+import heartbeat4j.sim.RunSpec;
 import heartbeat4j.sim.sabotage.Sabotage;
 import heartbeat4j.sim.world.World;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -23,22 +27,19 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Runs {@link MemberSimulation} with fixed seeds and, on request, new ones. */
 @Tag("slow")
 class MemberSimulationTest {
-  private static final int FIXED = 120;
-  private static final int SABOTAGED_MAX = 600;
-
   @Test
   @Tag(SkippedTests.ON_REQUEST)
   @EnabledIfSystemProperty(named = "sim.seed", matches = "\\d+")
   void oneSeedIsReplayedWithItsTranscript() {
-    assertEquals(
-        Optional.empty(),
-        MemberSimulation.run(Long.getLong("sim.seed"), Sabotage.NONE, System.out::println));
+    RunSpec spec = RunSelection.replayed(System.getProperties(), RunGenerator::drawMemberChanges);
+
+    assertEquals(Optional.empty(), MemberSimulation.run(spec, Sabotage.NONE, System.out::println));
   }
 
   @Test
   @DisabledIfSystemProperty(named = "sim.seed", matches = ".+")
   void fixedSeedsPass() {
-    assertEquals(List.of(), failures(0, FIXED));
+    assertEquals(List.of(), failures(FixedRuns.read("members").stream()));
   }
 
   @Test
@@ -47,35 +48,39 @@ class MemberSimulationTest {
   @EnabledIfSystemProperty(named = "sim.count", matches = "\\d+")
   void newSeedsPass() {
     long first = Long.getLong("sim.first", System.currentTimeMillis());
-    assertEquals(List.of(), failures(first, Long.getLong("sim.count")));
+    RunSelection selection = RunSelection.of(System.getProperties());
+    LongStream seeds = LongStream.range(first, first + Long.getLong("sim.count"));
+
+    assertEquals(
+        List.of(),
+        failures(seeds.mapToObj(seed -> RunGenerator.drawMemberChanges(seed, selection))));
   }
 
-  /** The search begins with the seed that last found the sabotage, and wraps around. */
+  /** The search begins with the seed that last found the sabotage. */
   @ParameterizedTest
   @CsvSource({"MEMBER_LIST_IS_FORGOTTEN, 325", "WITNESS_IS_NOT_FENCED, 96"})
   @DisabledIfSystemProperty(named = "sim.seed", matches = ".+")
   void sabotageViolatesSafety(Sabotage sabotage, long first) {
-    OptionalLong seed =
-        LongStream.range(0, SABOTAGED_MAX)
-            .map(it -> (first + it) % SABOTAGED_MAX)
+    Optional<RunSpec> found =
+        FixedRuns.searchOrder(
+                "members", first, seed -> RunGenerator.drawMemberChanges(seed, RunSelection.ALL))
             .filter(it -> violatesSafety(it, sabotage))
             .findFirst();
 
-    assertTrue(seed.isPresent(), sabotage + " was not found");
-    System.out.printf("%s is found by seed %d%n", sabotage, seed.getAsLong());
-    assertEquals(List.of(), failures(seed.getAsLong(), 1));
+    assertTrue(found.isPresent(), sabotage + " was not found");
+    System.out.printf("%s is found by %d %s%n", sabotage, found.get().seed(), found.get().text());
+    assertEquals(List.of(), failures(found.stream()));
   }
 
-  private static boolean violatesSafety(long seed, Sabotage sabotage) {
-    return MemberSimulation.run(seed, sabotage, World.NO_TRANSCRIPT)
+  private static boolean violatesSafety(RunSpec spec, Sabotage sabotage) {
+    return MemberSimulation.run(spec, sabotage, World.NO_TRANSCRIPT)
         .filter(failure -> !failure.contains(MemberSimulation.NOT_ALIVE))
         .isPresent();
   }
 
-  private static List<String> failures(long first, long count) {
+  private static List<String> failures(Stream<RunSpec> runs) {
     return Campaign.runAll(
-            LongStream.range(first, first + count),
-            seed -> MemberSimulation.run(seed, Sabotage.NONE, World.NO_TRANSCRIPT))
+            runs, spec -> MemberSimulation.run(spec, Sabotage.NONE, World.NO_TRANSCRIPT))
         .stream()
         .flatMap(Optional::stream)
         .toList();

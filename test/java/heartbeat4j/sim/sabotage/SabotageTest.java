@@ -5,18 +5,20 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.sim.FixedRuns;
+import heartbeat4j.sim.RunGenerator;
+import heartbeat4j.sim.RunSelection;
+import heartbeat4j.sim.RunSpec;
 import heartbeat4j.sim.Simulation;
 import heartbeat4j.sim.checks.Violation;
 import heartbeat4j.sim.scenarios.Scenario;
 import heartbeat4j.sim.scenarios.ScenarioFiles;
-import heartbeat4j.sim.world.ClusterSetup;
 import heartbeat4j.sim.world.World;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -30,19 +32,18 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("slow")
 class SabotageTest {
-  private static final int SEEDS_MAX = 600;
 
-  /** A long search begins with the seed that last found the sabotage, and wraps around. */
-  private static final Map<Sabotage, Integer> FIRST_SEEDS =
+  /** A long search begins with the seed that last found the sabotage. */
+  private static final Map<Sabotage, Long> FIRST_SEEDS =
       Map.of(
-          Sabotage.STOPS_ARE_REPORTED_EARLY, 13,
-          Sabotage.SIGNATURE_IS_NOT_CHECKED, 8,
-          Sabotage.FENCING_IS_CONFIRMED_LATE, 29,
-          Sabotage.FENCE_WITHOUT_DELAY, 12,
-          Sabotage.SHORT_STALL_IS_NOT_DETECTED, 22,
-          Sabotage.ADDRESS_PROBES_ARE_SKIPPED, 10,
-          Sabotage.VOTE_IS_GIVEN_TWICE, 6,
-          Sabotage.OWNER_IGNORES_LOST_MAJORITY, 7);
+          Sabotage.STOPS_ARE_REPORTED_EARLY, 13L,
+          Sabotage.SIGNATURE_IS_NOT_CHECKED, 8L,
+          Sabotage.FENCING_IS_CONFIRMED_LATE, 29L,
+          Sabotage.FENCE_WITHOUT_DELAY, 12L,
+          Sabotage.SHORT_STALL_IS_NOT_DETECTED, 22L,
+          Sabotage.ADDRESS_PROBES_ARE_SKIPPED, 10L,
+          Sabotage.VOTE_IS_GIVEN_TWICE, 2000000000000006L,
+          Sabotage.OWNER_IGNORES_LOST_MAJORITY, 2000000000000007L);
 
   @ParameterizedTest
   @EnumSource(
@@ -69,24 +70,26 @@ class SabotageTest {
         "RESOURCES_ARE_NOT_LISTED"
       })
   void everySabotageIsDetected(Sabotage sabotage) {
-    OptionalLong seed =
-        seeds(sabotage)
-            .filter(s -> Simulation.run(s, sabotage, World.NO_TRANSCRIPT).failure().isPresent())
+    Optional<RunSpec> found =
+        candidates(sabotage)
+            .filter(it -> Simulation.run(it, sabotage, World.NO_TRANSCRIPT).failure().isPresent())
             .findFirst();
-    assertTrue(seed.isPresent(), sabotage + " was not found in " + SEEDS_MAX + " seeds");
-    System.out.printf("%s is found by seed %d%n", sabotage, seed.getAsLong());
-    Simulation.Report unbroken =
-        Simulation.run(seed.getAsLong(), Sabotage.NONE, World.NO_TRANSCRIPT);
+    assertTrue(found.isPresent(), sabotage + " was not found");
+    System.out.printf("%s is found by %d %s%n", sabotage, found.get().seed(), found.get().text());
+    Simulation.Report unbroken = Simulation.run(found.get(), Sabotage.NONE, World.NO_TRANSCRIPT);
     assertEquals(Optional.empty(), unbroken.failure(), unbroken::replayLine);
   }
 
-  private static LongStream seeds(Sabotage sabotage) {
-    int first = FIRST_SEEDS.getOrDefault(sabotage, 1);
-    LongStream numbers =
-        LongStream.concat(LongStream.rangeClosed(first, SEEDS_MAX), LongStream.range(1, first));
-    return sabotage.needsMoreThanTwoNodes()
-        ? numbers.map(n -> ClusterSetup.MULTI_NODE_FROM + n)
-        : numbers;
+  private static Stream<RunSpec> candidates(Sabotage sabotage) {
+    boolean larger = sabotage.needsMoreThanTwoNodes();
+    RunSelection selection =
+        RunSelection.ALL
+            .with(larger ? "trial=placement,nodes=3" : "trial=placement,nodes=2")
+            .without("quorum-off");
+    return FixedRuns.searchOrder(
+        larger ? "more-than-two-nodes" : "pairs",
+        FIRST_SEEDS.getOrDefault(sabotage, larger ? 2000000000000001L : 1L),
+        seed -> RunGenerator.draw(seed, selection));
   }
 
   /** These need a sequence of events that few random seeds produce. */

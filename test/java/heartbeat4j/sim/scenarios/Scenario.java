@@ -384,7 +384,7 @@ public final class Scenario {
 
   private void expectRecovery() {
     world().repairStatusScripts();
-    new RecoveryCheck(world(), new RestartChaos(world(), 1, Machine::start))
+    new RecoveryCheck(world(), new RestartChaos(world(), 1, /* enabled= */ false, Machine::start))
         .expectServiceFrom(world().machines().stream().filter(Machine::daemonRuns).toList());
   }
 

@@ -1,12 +1,10 @@
 package heartbeat4j.sim.trials;
 
 import heartbeat4j.protocol.model.NodeName;
-import heartbeat4j.sim.Topology;
 import heartbeat4j.sim.checks.MajoritySafety;
 import heartbeat4j.sim.checks.RecoveryCheck;
 import heartbeat4j.sim.faults.Chaos;
 import heartbeat4j.sim.faults.Cuts;
-import heartbeat4j.sim.faults.DelayChaos;
 import heartbeat4j.sim.faults.OneWayFailure;
 import heartbeat4j.sim.world.Machine;
 import heartbeat4j.sim.world.Row;
@@ -28,11 +26,6 @@ public final class CleanStopTrial {
 
   public CleanStopTrial(World world) {
     this.world = world;
-  }
-
-  /** The runs of the fixed seeds are kept. */
-  public static boolean appliesTo(long seed) {
-    return seed % Topology.SEEDS_FROM >= DelayChaos.SEEDS_FROM;
   }
 
   /** Tries one fault and one node, and then repairs both. */

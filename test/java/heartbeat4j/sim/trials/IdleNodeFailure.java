@@ -3,8 +3,9 @@ package heartbeat4j.sim.trials;
 import heartbeat4j.protocol.model.message.HealthReport;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.status.Status;
+import heartbeat4j.sim.RunFeature;
+import heartbeat4j.sim.RunSpec;
 import heartbeat4j.sim.checks.Verifier;
-import heartbeat4j.sim.world.ClusterSetup;
 import heartbeat4j.sim.world.Machine;
 import heartbeat4j.sim.world.SimulatedScripts;
 import heartbeat4j.sim.world.World;
@@ -22,9 +23,9 @@ public final class IdleNodeFailure {
   private final World world;
   private final boolean enabled;
 
-  public IdleNodeFailure(World world, long seed) {
+  public IdleNodeFailure(World world, RunSpec spec) {
     this.world = world;
-    this.enabled = ClusterSetup.isMultiNodeSeedWithPings(seed);
+    this.enabled = spec.has(RunFeature.PLANNED_MOVE);
   }
 
   /**

@@ -39,7 +39,7 @@ class PlanTest {
   void simulatedOutcomeMatchesThePlan() {
     Long replay = Long.getLong("plan.seed");
     if (replay != null) {
-      PlanTrial trial = new PlanTrial(replay);
+      PlanTrial trial = new PlanTrial(replay, Boolean.getBoolean("plan.requiredChecks"));
       Result result = trial.run(UnaryOperator.identity());
       trial.transcript().forEach(System.out::println);
       assertEquals(
@@ -49,7 +49,9 @@ class PlanTest {
     }
     List<Result> results =
         LongStream.range(0, SEEDS)
-            .mapToObj(seed -> new PlanTrial(seed).run(UnaryOperator.identity()))
+            .mapToObj(
+                seed ->
+                    new PlanTrial(seed, /* requiredChecks= */ false).run(UnaryOperator.identity()))
             .toList();
 
     List<NoPlanException> refusals = results.stream().flatMap(it -> it.noPlan().stream()).toList();
@@ -59,7 +61,7 @@ class PlanTest {
     System.out.printf(
         "%d seeds, %d without a plan, %d of them not reproduced; %s%n",
         SEEDS, refusals.size(), notReproduced, features);
-    assertEquals("", results.stream().flatMap(PlanTest::failure).collect(Collectors.joining("\n")));
+    assertEquals("", failures(results, ""));
     assertTrue(100 * refusals.size() <= NO_PLAN_PERCENT_MAX * SEEDS, refusals::toString);
     assertTrue(
         100 * notReproduced <= NOT_REPRODUCED_PERCENT_MAX * (long) SEEDS, refusals::toString);
@@ -91,18 +93,22 @@ class PlanTest {
   void planAccountsForRequiredChecks() {
     List<Result> results =
         LongStream.range(0, SEEDS / 9)
-            .mapToObj(it -> new PlanTrial(PlanTrial.REQUIRED_CHECKS_FROM + it))
+            .mapToObj(it -> new PlanTrial(1_000_000_000 + it, /* requiredChecks= */ true))
             .map(it -> it.run(UnaryOperator.identity()))
             .toList();
 
-    assertEquals(List.of(), results.stream().flatMap(PlanTest::failure).toList());
+    assertEquals("", failures(results, " -Dplan.requiredChecks=true"));
     assertTrue(
         results.stream()
             .anyMatch(it -> it.noPlan().isEmpty() && it.features().contains("penalty")));
   }
 
-  private static Stream<String> failure(Result result) {
-    String replay = "; replay: mvn test -Dtest=PlanTest -Dplan.seed=" + result.seed();
+  private static String failures(List<Result> results, String options) {
+    return results.stream().flatMap(it -> failure(it, options)).collect(Collectors.joining("\n"));
+  }
+
+  private static Stream<String> failure(Result result, String options) {
+    String replay = "; replay: mvn test -Dtest=PlanTest -Dplan.seed=" + result.seed() + options;
     return result.difference().map(it -> "seed " + result.seed() + ": " + it + replay).stream();
   }
 
@@ -132,6 +138,11 @@ class PlanTest {
 
     assertTrue(
         LongStream.range(0, 300)
-            .anyMatch(seed -> new PlanTrial(seed).run(falsify).difference().isPresent()));
+            .anyMatch(
+                seed ->
+                    new PlanTrial(seed, /* requiredChecks= */ false)
+                        .run(falsify)
+                        .difference()
+                        .isPresent()));
   }
 }

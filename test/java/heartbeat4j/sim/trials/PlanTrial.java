@@ -78,9 +78,6 @@ final class PlanTrial {
       Optional<String> difference,
       Set<String> features) {}
 
-  /** Seeds from here on have required checks. */
-  static final long REQUIRED_CHECKS_FROM = 1_000_000_000;
-
   private static final Timing TIMING =
       new Timing(
           Duration.ofSeconds(1),
@@ -102,10 +99,10 @@ final class PlanTrial {
   private final Haresources files;
   private final World world;
 
-  PlanTrial(long seed) {
+  PlanTrial(long seed, boolean requiredChecks) {
     this.seed = seed;
     this.random = new Random(seed * 0x9E3779B97F4A7C15L + 1);
-    Topology topology = Topology.of(Topology.SEEDS_FROM + seed / 3).orElseThrow();
+    Topology topology = Topology.inTurn(seed / 3);
     ClusterSetup clusterSetup =
         ClusterSetup.heartbeat4jOnly(
                 pick(List.of(Failback.ON, Failback.OFF)), topology.machines(), topology.witnesses())
@@ -139,13 +136,12 @@ final class PlanTrial {
       world.setPingNodes("192.0.2.252");
     }
     world.setHealthChecks(
-        new HealthRules(checks(seed, groups), List.of(), Duration.ZERO, Optional.empty()),
+        new HealthRules(checks(requiredChecks, groups), List.of(), Duration.ZERO, Optional.empty()),
         CHECK_INTERVAL);
     transcript.add("%s %s %s".formatted(topology, clusterSetup, groups));
   }
 
-  private static List<Check> checks(long seed, List<Group> groups) {
-    boolean required = seed >= REQUIRED_CHECKS_FROM;
+  private static List<Check> checks(boolean required, List<Group> groups) {
     return List.of(
         new Check(new CheckName("disk"), 1, 1, OptionalInt.empty(), List.of(), required),
         new Check(new CheckName("load"), 1, 1, OptionalInt.of(200), List.of()),

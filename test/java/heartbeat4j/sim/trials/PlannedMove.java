@@ -3,8 +3,9 @@ package heartbeat4j.sim.trials;
 import heartbeat4j.protocol.model.policy.Failback;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.step.Event;
+import heartbeat4j.sim.RunFeature;
+import heartbeat4j.sim.RunSpec;
 import heartbeat4j.sim.checks.Verifier;
-import heartbeat4j.sim.world.ClusterSetup;
 import heartbeat4j.sim.world.Machine;
 import heartbeat4j.sim.world.World;
 import java.time.Duration;
@@ -22,10 +23,10 @@ public final class PlannedMove {
   private final Random random;
   private final boolean enabled;
 
-  public PlannedMove(World world, long seed) {
+  public PlannedMove(World world, RunSpec spec) {
     this.world = world;
-    this.random = new Random(seed * 31 + 11);
-    this.enabled = ClusterSetup.isMultiNodeSeedWithPings(seed);
+    this.random = new Random(spec.seed() * 31 + 11);
+    this.enabled = spec.has(RunFeature.PLANNED_MOVE);
   }
 
   /**

@@ -4,6 +4,7 @@ import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.policy.GroupMoves;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.placement.PlacementFactory;
+import heartbeat4j.sim.RunSpec;
 import heartbeat4j.sim.Simulation;
 import heartbeat4j.sim.Topology;
 import heartbeat4j.sim.checks.Verifier;
@@ -36,7 +37,6 @@ import java.util.stream.IntStream;
  * scenario file.
  */
 public final class ReloadTrial {
-  public static final long SEEDS_FROM = 2_000_000_000_000_000_000L;
 
   /** Enough lines for heartbeats to use the compact ownership report. */
   private static final int EXTRA_LINES = 8;
@@ -66,9 +66,9 @@ public final class ReloadTrial {
   private final Map<Version, List<Group>> files = new EnumMap<>(Version.class);
   private final List<String> diskNames = new ArrayList<>();
 
-  private ReloadTrial(long seed, Sabotage sabotage) {
-    random = new Random(seed * 0x9E3779B97F4A7C15L + 61);
-    topology = Topology.of(seed).orElseThrow();
+  private ReloadTrial(RunSpec spec, Sabotage sabotage) {
+    random = new Random(spec.seed() * 0x9E3779B97F4A7C15L + 61);
+    topology = spec.topology();
     scenario = new Scenario(sabotage, PlacementFactory.STANDARD);
     nodes = ClusterSetup.nodeNames(topology.machines());
     owners = new ArrayList<>(nodes.subList(0, nodes.size() - topology.witnesses()));
@@ -77,18 +77,18 @@ public final class ReloadTrial {
   }
 
   public static Simulation.Report run(
-      long seed, GroupMoves moves, Sabotage sabotage, Consumer<String> transcript) {
-    ReloadTrial trial = new ReloadTrial(seed, sabotage);
+      RunSpec spec, Sabotage sabotage, Consumer<String> transcript) {
+    ReloadTrial trial = new ReloadTrial(spec, sabotage);
     Optional<String> failure = Optional.empty();
     try {
-      trial.configure(moves);
+      trial.configure(spec.moves().orElseThrow());
       trial.injectFaults();
       trial.requireRecovery();
     } catch (RuntimeException e) {
       failure = Optional.of(e instanceof Violation ? e.getMessage() : e.toString());
     }
     trial.scenario.output().forEach(transcript);
-    return Simulation.Report.of(seed, failure, trial.world(), /* restarts= */ 0);
+    return Simulation.Report.of(spec, failure, trial.world(), /* restarts= */ 0);
   }
 
   private void configure(GroupMoves moves) {

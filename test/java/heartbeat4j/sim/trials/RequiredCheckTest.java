@@ -4,11 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.sim.Topology;
+import heartbeat4j.sim.FixedRuns;
+import heartbeat4j.sim.RunGenerator;
+import heartbeat4j.sim.RunSelection;
+import heartbeat4j.sim.RunSpec;
 import heartbeat4j.sim.checks.Violation;
-import heartbeat4j.sim.faults.AdminChaos;
-import heartbeat4j.sim.world.ClusterSetup;
 import heartbeat4j.sim.world.World;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -19,36 +21,51 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Runs seeds of each kind of cluster with required checks added to their faults. */
 @Tag("slow")
 class RequiredCheckTest {
-  private static final Long REPLAY = Long.getLong("sim.seed");
-  private static final long FIRST = Long.getLong("sim.first", 1);
-  private static final long COUNT = Long.getLong("sim.count", 1);
+  private static final boolean REPLAY = System.getProperty("sim.seed") != null;
 
-  static LongStream seeds() {
-    if (REPLAY != null) {
-      return LongStream.of(REPLAY);
+  /** Unless an option selects the runs, each new seed is run once for each of these. */
+  private static final List<RunSelection> KINDS =
+      List.of(
+          RunSelection.ALL.with("trial=placement").without("release-switches"),
+          RunSelection.ALL.with("heartbeat3"),
+          RunSelection.ALL.with("release-switches"),
+          RunSelection.ALL.with("trial=guarantees").without("administration"),
+          RunSelection.ALL.with("administration"));
+
+  static List<RunSpec> runs() {
+    if (REPLAY) {
+      return List.of(RunSelection.replayed(System.getProperties(), RequiredCheckTest::draw));
     }
-    return LongStream.of(
-            0,
-            ClusterSetup.MIXED_FROM,
-            ClusterSetup.RELEASE_SWITCH_FROM,
-            Topology.SEEDS_FROM,
-            AdminChaos.SEEDS_FROM)
-        .flatMap(range -> LongStream.range(range + FIRST, range + FIRST + COUNT));
+    if (Long.getLong("sim.first") == null && Long.getLong("sim.count") == null) {
+      return FixedRuns.read("required-checks");
+    }
+    RunSelection requested = RunSelection.of(System.getProperties());
+    List<RunSelection> kinds = requested.equals(RunSelection.ALL) ? KINDS : List.of(requested);
+    long first = Long.getLong("sim.first", System.currentTimeMillis());
+    return LongStream.range(first, first + Long.getLong("sim.count", 1))
+        .boxed()
+        .flatMap(seed -> kinds.stream().map(kind -> draw(seed, kind)))
+        .toList();
+  }
+
+  private static RunSpec draw(long seed, RunSelection selection) {
+    return RunGenerator.draw(seed, selection.without("trial=reloads"));
   }
 
   @ParameterizedTest
-  @MethodSource("seeds")
-  void groupsRunOnlyWhereTheirRequiredChecksPass(long seed) {
-    Consumer<String> transcript = REPLAY == null ? World.NO_TRANSCRIPT : System.out::println;
-    RequiredCheckTrial trial = new RequiredCheckTrial(seed, /* enforced= */ true, transcript);
+  @MethodSource("runs")
+  void groupsRunOnlyWhereTheirRequiredChecksPass(RunSpec spec) {
+    Consumer<String> transcript = REPLAY ? System.out::println : World.NO_TRANSCRIPT;
+    RequiredCheckTrial trial = new RequiredCheckTrial(spec, /* enforced= */ true, transcript);
 
-    assertDoesNotThrow(trial::run, "replay: mvn test -Dtest=RequiredCheckTest -Dsim.seed=" + seed);
+    assertDoesNotThrow(trial::run, spec.replayLine("failed", "RequiredCheckTest"));
   }
 
   @Test
   void startWithoutARequiredCheckIsDetected() {
+    RunSpec pair = FixedRuns.read("required-checks").getFirst();
     RequiredCheckTrial trial =
-        new RequiredCheckTrial(1, /* enforced= */ false, World.NO_TRANSCRIPT);
+        new RequiredCheckTrial(pair, /* enforced= */ false, World.NO_TRANSCRIPT);
 
     String message = assertThrows(Violation.class, trial::run).getMessage();
 

@@ -6,12 +6,12 @@ import heartbeat4j.protocol.model.policy.Failback;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.step.Role;
+import heartbeat4j.sim.RunSpec;
 import heartbeat4j.sim.Simulation;
 import heartbeat4j.sim.checks.RequiredCheckSafety;
 import heartbeat4j.sim.checks.Verifier;
 import heartbeat4j.sim.faults.HealthChaos;
 import heartbeat4j.sim.sabotage.Sabotage;
-import heartbeat4j.sim.world.ClusterSetup;
 import heartbeat4j.sim.world.Machine;
 import heartbeat4j.sim.world.NodeProgram;
 import heartbeat4j.sim.world.ResourceSlot;
@@ -38,14 +38,14 @@ final class RequiredCheckTrial {
   private final List<Check> checks = new ArrayList<>();
 
   /**
-   * Adds one or two checks to the seed's cluster.
+   * Adds one or two checks to the run's cluster.
    *
    * @param enforced false configures them as ordinary checks, which the trial must detect
    */
-  RequiredCheckTrial(long seed, boolean enforced, Consumer<String> transcript) {
-    simulation = new Simulation(seed, ClusterSetup.moves(seed), Sabotage.NONE, transcript);
+  RequiredCheckTrial(RunSpec spec, boolean enforced, Consumer<String> transcript) {
+    simulation = new Simulation(spec, Sabotage.NONE, transcript);
     world = simulation.world();
-    random = new Random(seed * 0x9E3779B97F4A7C15L + 61);
+    random = new Random(spec.seed() * 0x9E3779B97F4A7C15L + 61);
     for (int i = random.nextInt(2); i < 2; i++) {
       GroupName one = world.groups().get(random.nextInt(world.groups().size())).name();
       checks.add(
