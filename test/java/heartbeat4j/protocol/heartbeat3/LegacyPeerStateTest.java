@@ -18,6 +18,7 @@ import heartbeat4j.protocol.model.Generation;
 import heartbeat4j.protocol.model.Holdings;
 import heartbeat4j.protocol.model.message.Acknowledgement;
 import heartbeat4j.protocol.model.message.Body;
+import heartbeat4j.protocol.model.policy.CurrentPolicy;
 import heartbeat4j.protocol.model.policy.Failback;
 import heartbeat4j.protocol.model.step.Outbox;
 import java.util.Optional;
@@ -26,7 +27,8 @@ import org.junit.jupiter.api.Test;
 
 class LegacyPeerStateTest {
   private final Transmitter transmitter =
-      new Transmitter(Fixture.policy(Failback.ON), OUR_UUID, OUR_GENERATION, new Outbox());
+      new Transmitter(
+          new CurrentPolicy(Fixture.policy(Failback.ON)), OUR_UUID, OUR_GENERATION, new Outbox());
   private final LegacyPeerState bob =
       new LegacyPeerState(new Peer(BOB, START, seconds(5), new Jitter(1)));
 

@@ -21,6 +21,7 @@ import heartbeat4j.protocol.model.message.Body;
 import heartbeat4j.protocol.model.message.Body.AskResources;
 import heartbeat4j.protocol.model.message.Body.AskResources.Step;
 import heartbeat4j.protocol.model.message.Message;
+import heartbeat4j.protocol.model.policy.CurrentPolicy;
 import heartbeat4j.protocol.model.policy.Failback;
 import heartbeat4j.protocol.model.step.Action;
 import heartbeat4j.protocol.model.step.Outbox;
@@ -72,7 +73,8 @@ class StandbyTest {
   private final FakeOwnershipOps groups = new FakeOwnershipOps();
   private boolean cancelled;
   private final Transmitter transmitter =
-      new Transmitter(Fixture.policy(Failback.ON), OUR_UUID, OUR_GENERATION, outbox);
+      new Transmitter(
+          new CurrentPolicy(Fixture.policy(Failback.ON)), OUR_UUID, OUR_GENERATION, outbox);
   private final Standby standby = new Standby(groups, () -> cancelled = true, transmitter, outbox);
   private final LegacyPeerState bob =
       new LegacyPeerState(new Peer(BOB, START, seconds(5), new Jitter(1)));

@@ -25,8 +25,8 @@ import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.message.Body;
 import heartbeat4j.protocol.model.message.Message;
+import heartbeat4j.protocol.model.policy.CurrentPolicy;
 import heartbeat4j.protocol.model.policy.Failback;
-import heartbeat4j.protocol.model.policy.Policy;
 import heartbeat4j.protocol.model.step.Action;
 import heartbeat4j.protocol.model.step.Outbox;
 import java.util.List;
@@ -36,7 +36,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class MembershipTest {
-  private final Policy policy = Fixture.policy(Failback.ON);
+  private final CurrentPolicy policy = new CurrentPolicy(Fixture.policy(Failback.ON));
   private final Outbox outbox = new Outbox();
   private final Transmitter transmitter = new Transmitter(policy, OUR_UUID, OUR_GENERATION, outbox);
   private final Membership membership =

@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import heartbeat4j.protocol.model.Fixture;
 import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.message.Body;
+import heartbeat4j.protocol.model.policy.CurrentPolicy;
 import heartbeat4j.protocol.model.policy.Failback;
 import heartbeat4j.protocol.model.step.Action;
 import heartbeat4j.protocol.model.step.Outbox;
@@ -22,7 +23,8 @@ import org.junit.jupiter.api.Test;
 class TransmitterTest {
   private final Outbox outbox = new Outbox();
   private final Transmitter transmitter =
-      new Transmitter(Fixture.policy(Failback.ON), OUR_UUID, OUR_GENERATION, outbox);
+      new Transmitter(
+          new CurrentPolicy(Fixture.policy(Failback.ON)), OUR_UUID, OUR_GENERATION, outbox);
   private final Peer bob = new Peer(BOB, START, Fixture.seconds(5), new Jitter(1));
 
   @BeforeEach

@@ -13,6 +13,7 @@ import heartbeat4j.protocol.model.CheckName;
 import heartbeat4j.protocol.model.Fixture;
 import heartbeat4j.protocol.model.message.HealthPenalty;
 import heartbeat4j.protocol.model.policy.Check;
+import heartbeat4j.protocol.model.policy.CurrentPolicy;
 import heartbeat4j.protocol.model.policy.Failback;
 import heartbeat4j.protocol.model.policy.HealthRules;
 import heartbeat4j.protocol.model.resource.GroupName;
@@ -32,11 +33,12 @@ class ChecksTest {
   private static final CheckName DISK = new CheckName("disk");
 
   private final Outbox outbox = new Outbox();
+  private final CurrentPolicy policy = new CurrentPolicy(Fixture.policy(Failback.ON));
   private final ResourceTable resources =
       new ResourceTable(
-          Fixture.policy(Failback.ON),
+          policy,
           List.of(),
-          new ResourceExclusion(new ConfigConsistency(Fixture.policy(Failback.ON), List.of())),
+          new ResourceExclusion(new ConfigConsistency(policy, List.of())),
           outbox);
 
   private Checks newChecks(Check... checks) {

@@ -9,9 +9,9 @@ import heartbeat4j.protocol.model.CheckName;
 import heartbeat4j.protocol.model.Fixture;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.policy.Check;
+import heartbeat4j.protocol.model.policy.CurrentPolicy;
 import heartbeat4j.protocol.model.policy.Failback;
 import heartbeat4j.protocol.model.policy.HealthRules;
-import heartbeat4j.protocol.model.policy.Policy;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.ScriptResult;
 import heartbeat4j.protocol.model.resource.Verb;
@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 
 class RoleNotifierTest {
   private final Outbox outbox = new Outbox();
-  private final Policy policy = Fixture.policy(Failback.ON);
+  private final CurrentPolicy policy = new CurrentPolicy(Fixture.policy(Failback.ON));
   private final ResourceTable resources =
       new ResourceTable(
           policy,
@@ -157,8 +157,9 @@ class RoleNotifierTest {
   @Test
   void groupRemovedFromHaresourcesIsNotifiedAsStop() {
     driveTo(TargetState.WANTED);
-    resources.setPolicy(policy.withoutGroups());
-    notifier.setPolicy(policy.withoutGroups());
+    policy.replace(policy.get().withoutGroups(), policy.get().moves());
+    resources.onPolicyChanged();
+    notifier.onPolicyChanged();
     driveTo(TargetState.WANTED);
     assertEquals("MASTER STOP", notifications.getLast());
   }
@@ -166,7 +167,7 @@ class RoleNotifierTest {
   @Test
   void ineligibleNodeSendsNoNotification() {
     NodeName carol = NodeName.of("carol");
-    Policy three = threeNodePolicy(carol);
+    CurrentPolicy three = threeNodePolicy(carol);
     RoleNotifier carolsNotifier = new RoleNotifier(three, resources, checks, outbox);
     driveTo(TargetState.UNWANTED);
 
@@ -190,13 +191,14 @@ class RoleNotifierTest {
         outbox.drainActions());
   }
 
-  private Policy threeNodePolicy(NodeName self) {
+  private CurrentPolicy threeNodePolicy(NodeName self) {
     Group pinned =
-        new Group(WEB, List.of(ALICE, Fixture.BOB), policy.groups().getFirst().resources());
-    return policy.toBuilder()
-        .self(self)
-        .nodes(List.of(ALICE, Fixture.BOB, self))
-        .groups(List.of(pinned))
-        .build();
+        new Group(WEB, List.of(ALICE, Fixture.BOB), policy.get().groups().getFirst().resources());
+    return new CurrentPolicy(
+        policy.get().toBuilder()
+            .self(self)
+            .nodes(List.of(ALICE, Fixture.BOB, self))
+            .groups(List.of(pinned))
+            .build());
   }
 }

@@ -194,7 +194,7 @@ final class ModelNode {
       claims.onLinesChanged(policy.groups());
     }
     view.setPolicy(policy);
-    compactor.setPolicy(policy);
+    compactor.indexGroups(policy);
     changed = true;
   }
 

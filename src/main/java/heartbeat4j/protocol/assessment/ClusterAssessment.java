@@ -6,7 +6,7 @@ import heartbeat4j.protocol.membership.PingMonitor;
 import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.message.ServiceReport;
-import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.policy.CurrentPolicy;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.model.status.Finding;
@@ -37,6 +37,7 @@ public final class ClusterAssessment {
   /** A sample costs time in proportion to groups and nodes, so it is not taken in every step. */
   private static final Duration SAMPLE_INTERVAL = Duration.ofSeconds(1);
 
+  private final CurrentPolicy policy;
   private final Outbox outbox;
   private final Membership membership;
   private final OwnershipView ownership;
@@ -47,7 +48,6 @@ public final class ClusterAssessment {
   private final LocalServices services;
   private final StopAssessment stops;
   private final LocalReporter localReporter;
-  private Policy policy;
   private ReportLayout layout;
   private Moment nextSample = Moment.LONG_AGO;
 
@@ -57,7 +57,7 @@ public final class ClusterAssessment {
   private DifferenceTimes differences = new DifferenceTimes();
 
   public ClusterAssessment(
-      Policy policy,
+      CurrentPolicy policy,
       Membership membership,
       PingMonitor pings,
       OwnershipView ownership,
@@ -73,13 +73,12 @@ public final class ClusterAssessment {
     this.stops = new StopAssessment(ownership, context.condition().tiebreaker());
     this.localReporter = new LocalReporter(services, context.condition(), ownership, pings, stops);
     this.policy = policy;
-    this.layout = ReportLayout.of(policy);
+    this.layout = ReportLayout.of(policy.get());
   }
 
-  public void setPolicy(Policy changed) {
+  public void onPolicyChanged() {
     ReportLayout before = layout;
-    policy = changed;
-    layout = ReportLayout.of(changed);
+    layout = ReportLayout.of(policy.get());
     migrateDifferenceTimes(before);
   }
 
@@ -130,13 +129,13 @@ public final class ClusterAssessment {
       differences.recordChangedLines();
     }
     Map<NodeName, ServiceReport> reports = collectReports(now);
-    boolean allAgree = sameLines && reports.keySet().containsAll(policy.nodes());
+    boolean allAgree = sameLines && reports.keySet().containsAll(policy.get().nodes());
     differences.recordSample(
         now, assessGroups(now, reports), this::wasAbsentAtLastSample, allAgree);
   }
 
   private boolean hasReportedSince(NodeName node, Moment moment) {
-    return node.equals(policy.self()) || ownership.hasAcknowledgedSince(node, moment);
+    return node.equals(policy.get().self()) || ownership.hasAcknowledgedSince(node, moment);
   }
 
   private boolean hasPeerAppeared() {
@@ -149,18 +148,18 @@ public final class ClusterAssessment {
   }
 
   private boolean wasAbsentAtLastSample(NodeName node) {
-    return !node.equals(policy.self()) && !Peer.ACTIVE.equals(sampledPeers.get(node));
+    return !node.equals(policy.get().self()) && !Peer.ACTIVE.equals(sampledPeers.get(node));
   }
 
   /** This node's report, for a heartbeat. */
   public ServiceReport localServiceReport(Moment now) {
-    return localReporter.buildReport(now, policy, layout);
+    return localReporter.buildReport(now, policy.get(), layout);
   }
 
   public List<Finding> findings(Moment now) {
     Map<NodeName, ServiceReport> reports = collectReports(now);
     List<Finding> findings = new ArrayList<>();
-    for (NodeName node : policy.nodes()) {
+    for (NodeName node : policy.get().nodes()) {
       missedChanges
           .outdatedNodes()
           .describe(node)
@@ -169,7 +168,7 @@ public final class ClusterAssessment {
     List<GroupAssessment> groups = assessGroups(now, reports);
     Map<GroupName, List<NodeName>> owners = ownership.ownersByGroup();
     for (GroupAssessment group : groups) {
-      findings.addAll(group.findings(now, differences, policy));
+      findings.addAll(group.findings(now, differences, policy.get()));
       if (owners.getOrDefault(group.name(), List.of()).isEmpty()) {
         findings.addAll(group.findingsWithoutOwner());
       }
@@ -183,18 +182,18 @@ public final class ClusterAssessment {
       configDifferenceFinding(peer, report).ifPresent(findings::add);
       report
           .problem()
-          .filter(it -> !stops.isFoundHereToo(now, policy, it))
+          .filter(it -> !stops.isFoundHereToo(now, policy.get(), it))
           .map(
               it ->
                   StopAssessment.findTiebreakerProblem(peer.name(), it)
                       .orElseGet(() -> peerProblemFinding(peer.name(), it)))
           .ifPresent(findings::add);
     }
-    findings.addAll(FenceDeviceDifferences.find(policy, peersInContact()));
+    findings.addAll(FenceDeviceDifferences.find(policy.get(), peersInContact()));
     memberChange.silentOrphanedNodes().forEach(it -> findings.add(removedNodeFinding(it)));
-    findings.addAll(stops.findings(now, policy));
+    findings.addAll(stops.findings(now, policy.get()));
     incompleteReloadReason(now, groups)
-        .map(text -> new Finding(Kind.RELOAD_INCOMPLETE, policy.self().text(), text))
+        .map(text -> new Finding(Kind.RELOAD_INCOMPLETE, policy.get().self().text(), text))
         .ifPresent(findings::add);
     return findings;
   }
@@ -217,7 +216,7 @@ public final class ClusterAssessment {
 
   private Map<NodeName, ServiceReport> collectReports(Moment now) {
     Map<NodeName, ServiceReport> reports = new TreeMap<>();
-    reports.put(policy.self(), localServiceReport(now));
+    reports.put(policy.get().self(), localServiceReport(now));
     List<Peer> withoutReport = new ArrayList<>();
     for (Peer peer : peersInContact()) {
       peer.serviceReport()
@@ -246,12 +245,14 @@ public final class ClusterAssessment {
   private List<GroupAssessment> assessGroups(Moment now, Map<NodeName, ServiceReport> reports) {
     Optional<NodeName> overduePeer =
         peersInContact().stream()
-            .filter(it -> it.isSilentFor(now, policy.timing().deadtime()))
+            .filter(it -> it.isSilentFor(now, policy.get().timing().deadtime()))
             .map(Peer::name)
             .findFirst();
     var freshness =
         new GroupAssessment.Freshness(
-            !reports.keySet().containsAll(policy.nodes()), overduePeer, this::hasReportedSince);
+            !reports.keySet().containsAll(policy.get().nodes()),
+            overduePeer,
+            this::hasReportedSince);
     List<GroupAssessment> groups = new ArrayList<>();
     for (int i = 0; i < layout.groups().size(); i++) {
       groups.add(new GroupAssessment(layout, i, reports, admin.currentRestrictions(), freshness));
@@ -264,13 +265,14 @@ public final class ClusterAssessment {
         Kind.RESTARTED,
         group.text(),
         "%s was restarted by its monitor on %s; its failure count is %d"
-            .formatted(resource, policy.self(), count));
+            .formatted(resource, policy.get().self(), count));
   }
 
   private Optional<Finding> configDifferenceFinding(Peer peer, ServiceReport report) {
     List<String> parts = new ArrayList<>(mismatches.differingFiles(peer));
     boolean bothRunGroups =
-        Collections.disjoint(policy.quorum().witnesses(), List.of(policy.self(), peer.name()));
+        Collections.disjoint(
+            policy.get().quorum().witnesses(), List.of(policy.get().self(), peer.name()));
     if (bothRunGroups && !report.checks().equals(layout.checksChecksum())) {
       parts.add("the health checks or monitors");
     }

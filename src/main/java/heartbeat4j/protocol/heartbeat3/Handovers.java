@@ -8,8 +8,8 @@ import heartbeat4j.protocol.model.Holdings;
 import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.message.HealthReport;
 import heartbeat4j.protocol.model.message.Message;
+import heartbeat4j.protocol.model.policy.CurrentPolicy;
 import heartbeat4j.protocol.model.policy.Failback;
-import heartbeat4j.protocol.model.policy.Policy;
 import heartbeat4j.protocol.model.step.Outbox;
 import heartbeat4j.protocol.ownership.RuleContext;
 import heartbeat4j.protocol.placement.MoveReason;
@@ -29,13 +29,13 @@ final class Handovers {
   /** The interval between offers; the peer may refuse while it is in transition. */
   private static final Duration OFFER_PAUSE = Duration.ofSeconds(1);
 
+  private final CurrentPolicy policy;
   private final RuleContext context;
   private final LegacyPeerState peerState;
   private final Standby standby;
   private final CancelledHandover cancelledHandover;
   private final LegacyResourceSets resourceSets;
   private final Map<Holdings, Moment> offeredAfterFailure = new TreeMap<>();
-  private Policy policy;
   private Moment nextOfferAt = Moment.LONG_AGO;
   private Moment healthySince = Moment.NEVER;
   private boolean handedOverForHealth;
@@ -43,7 +43,7 @@ final class Handovers {
   private boolean healthMoveAllowed = true;
 
   Handovers(
-      Policy policy,
+      CurrentPolicy policy,
       RuleContext context,
       LegacyPeerState peerState,
       Standby standby,
@@ -55,10 +55,6 @@ final class Handovers {
     this.standby = standby;
     this.cancelledHandover = cancelledHandover;
     this.resourceSets = resourceSets;
-  }
-
-  void setPolicy(Policy changed) {
-    policy = changed;
   }
 
   /** See {@link heartbeat4j.protocol.ownership.OwnershipProtocol#setPingLimits}. */
@@ -76,7 +72,7 @@ final class Handovers {
     return Optional.of(
             "Standby mode only implemented when nice_failback on:"
                 + " auto_failback is legacy; set it to on or off")
-        .filter(_ -> policy.failback() == Failback.LEGACY);
+        .filter(_ -> policy.get().failback() == Failback.LEGACY);
   }
 
   /** Starts a handover. The scope is from this node's viewpoint. */
@@ -98,7 +94,7 @@ final class Handovers {
       return CommandResult.refused("node %s is in transition".formatted(peerState.name()));
     }
     standby.requestHandover(
-        now, scope, policy.self(), reason, reasonToAdvertise(scope, moveReason));
+        now, scope, policy.get().self(), reason, reasonToAdvertise(scope, moveReason));
     return CommandResult.accepted();
   }
 
@@ -151,7 +147,8 @@ final class Handovers {
   /** When both nodes request a handover at once, the later one in ha.cf yields. */
   boolean yieldsOnSimultaneousRequest() {
     return peerState.sendsClaims()
-        && policy.nodes().indexOf(policy.self()) > policy.nodes().indexOf(peerState.name());
+        && policy.get().nodes().indexOf(policy.get().self())
+            > policy.get().nodes().indexOf(peerState.name());
   }
 
   /** The offered sets that count as moved by an operator: all that have no other known cause. */
@@ -240,12 +237,12 @@ final class Handovers {
         && peerState.isHeartbeat3()
         && failbackAllowed
         && healthMoveAllowed
-        && policy.failback() == Failback.ON
+        && policy.get().failback() == Failback.ON
         && now.hasReached(healthySince)
         && context
             .condition()
             .failbackSchedule()
-            .deferralReason(now, policy.self(), healthySince)
+            .deferralReason(now, policy.get().self(), healthySince)
             .isEmpty();
   }
 }

@@ -5,8 +5,8 @@ import heartbeat4j.protocol.membership.Transmitter;
 import heartbeat4j.protocol.model.Holdings;
 import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.message.Body;
+import heartbeat4j.protocol.model.policy.CurrentPolicy;
 import heartbeat4j.protocol.model.policy.Failback;
-import heartbeat4j.protocol.model.policy.Policy;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.step.Outbox;
 import heartbeat4j.protocol.resources.ResourceTable;
@@ -21,13 +21,13 @@ import java.util.Set;
  * groups.
  */
 final class Heartbeat3Quirks {
+  private final CurrentPolicy policy;
   private final LegacyPeerState peerState;
   private final HoldingsQuery query;
   private final GroupRequests groupRequests;
-  private Policy policy;
 
   Heartbeat3Quirks(
-      Policy policy,
+      CurrentPolicy policy,
       LegacyPeerState peerState,
       Transmitter transmitter,
       Reports reports,
@@ -39,12 +39,8 @@ final class Heartbeat3Quirks {
     this.groupRequests = new GroupRequests(transmitter, resources, outbox);
   }
 
-  void setPolicy(Policy changed) {
-    policy = changed;
-  }
-
   private boolean isLegacyFailback() {
-    return policy.failback() == Failback.LEGACY;
+    return policy.get().failback() == Failback.LEGACY;
   }
 
   // ---- events ----
@@ -77,8 +73,8 @@ final class Heartbeat3Quirks {
 
   /** Heartbeat 3 reports which node it has declared dead in its fencing result. */
   void onFenceReport(Moment now, String node) {
-    if (peerState.isHeartbeat3() && policy.self().text().equals(node)) {
-      query.onDeclaredDeadByPeer(now, peerState, policy.failback());
+    if (peerState.isHeartbeat3() && policy.get().self().text().equals(node)) {
+      query.onDeclaredDeadByPeer(now, peerState, policy.get().failback());
     }
   }
 
@@ -158,7 +154,7 @@ final class Heartbeat3Quirks {
       query.suspend();
       return Optional.empty();
     }
-    return query.evaluate(now, peerState, ownHoldings, policy.failback());
+    return query.evaluate(now, peerState, ownHoldings, policy.get().failback());
   }
 
   Moment wakeAt() {

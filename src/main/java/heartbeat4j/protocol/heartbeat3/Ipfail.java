@@ -15,8 +15,8 @@ import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.NodeUuid;
 import heartbeat4j.protocol.model.message.Body;
 import heartbeat4j.protocol.model.message.Message;
+import heartbeat4j.protocol.model.policy.CurrentPolicy;
 import heartbeat4j.protocol.model.policy.Failback;
-import heartbeat4j.protocol.model.policy.Policy;
 import heartbeat4j.protocol.model.step.Action;
 import heartbeat4j.protocol.model.step.Outbox;
 import heartbeat4j.protocol.ownership.MoveCommands;
@@ -53,12 +53,12 @@ public final class Ipfail {
   /** The delay before a failed handover is retried. */
   private static final Duration RETRY = Duration.ofSeconds(10);
 
+  private final CurrentPolicy policy;
   private final Transmitter transmitter;
   private final Outbox outbox;
   private final PingMonitor pings;
   private final MoveCommands ownership;
   private final Optional<Peer> onlyPeer;
-  private Policy policy;
   private Moment now = new Moment(0);
 
   /**
@@ -94,7 +94,7 @@ public final class Ipfail {
   private Optional<ScheduledHandover> attemptedHandover = Optional.empty();
 
   public Ipfail(
-      Policy policy,
+      CurrentPolicy policy,
       Transmitter transmitter,
       Outbox outbox,
       PingMonitor pings,
@@ -108,9 +108,8 @@ public final class Ipfail {
   }
 
   /** A reload can enable or disable ipfail. */
-  public void setPolicy(Policy changed) {
-    policy = changed;
-    if (signedOn && !changed.pings().ipfail()) {
+  public void onPolicyChanged() {
+    if (signedOn && !policy.get().pings().ipfail()) {
       signOff();
     }
   }
@@ -270,7 +269,7 @@ public final class Ipfail {
     balance = PingBalance.SAME;
     scheduledHandover = scheduledHandover.filter(due -> due.scope() != Holdings.ALL);
     attemptedHandover = attemptedHandover.filter(failed -> failed.scope() != Holdings.ALL);
-    if (wasMore && peerCountRose && policy.failback() == Failback.ON) {
+    if (wasMore && peerCountRose && policy.get().failback() == Failback.ON) {
       scheduleHandover(Holdings.FOREIGN, "auto_failback: " + describeCounts());
     }
   }
@@ -291,7 +290,7 @@ public final class Ipfail {
   }
 
   private Duration handoverDelay() {
-    Duration usual = policy.timing().keepaliveIntervals(2);
+    Duration usual = policy.get().timing().keepaliveIntervals(2);
     boolean peerIsHeartbeat4j = ownership.onlyPeer().map(OnlyPeer::isHeartbeat4j).orElse(true);
     return peerIsHeartbeat4j ? usual : Durations.longer(usual, HEARTBEAT3_DELAY_MIN);
   }
@@ -307,7 +306,7 @@ public final class Ipfail {
       }
       return;
     }
-    if (!policy.pings().ipfail() || !ownership.hasJoined()) {
+    if (!policy.get().pings().ipfail() || !ownership.hasJoined()) {
       return;
     }
     if (!signedOn) {

@@ -15,7 +15,7 @@ import heartbeat4j.protocol.model.message.Body;
 import heartbeat4j.protocol.model.message.Body.AskResources.Step;
 import heartbeat4j.protocol.model.message.HealthReport;
 import heartbeat4j.protocol.model.message.Message;
-import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.policy.CurrentPolicy;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.step.Event;
 import heartbeat4j.protocol.model.step.Outbox;
@@ -68,7 +68,7 @@ public final class LegacyPeerAdapter extends ForwardingOwnership {
   private Moment now;
   private Optional<String> deferredLeaveReason = Optional.empty();
 
-  public LegacyPeerAdapter(Policy policy, Peer peer, RuleContext context, Moment now) {
+  public LegacyPeerAdapter(CurrentPolicy policy, Peer peer, RuleContext context, Moment now) {
     this.now = now;
     this.transmitter = context.transmitter();
     this.outbox = context.outbox();
@@ -104,11 +104,8 @@ public final class LegacyPeerAdapter extends ForwardingOwnership {
   }
 
   @Override
-  public void setPolicy(Policy changed) {
-    votingOwnership.setPolicy(changed);
-    quirks.setPolicy(changed);
-    votes.setPolicy(changed);
-    handovers.setPolicy(changed);
+  public void onPolicyChanged() {
+    votingOwnership.onPolicyChanged();
   }
 
   @Override

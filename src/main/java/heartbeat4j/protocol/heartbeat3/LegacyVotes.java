@@ -7,7 +7,7 @@ import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.message.OwnershipReport;
 import heartbeat4j.protocol.model.message.OwnershipReport.Handover;
 import heartbeat4j.protocol.model.message.OwnershipReport.Stance;
-import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.policy.CurrentPolicy;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.resources.ResourceTable;
 import heartbeat4j.protocol.safety.voting.LegacyPeerReport;
@@ -28,12 +28,12 @@ final class LegacyVotes implements Standby.OwnershipOps {
   /** A Heartbeat 3 peer that is stable this long without its local groups will not take them. */
   private static final Duration ORPHAN_TIMEOUT = Duration.ofSeconds(10);
 
+  private final CurrentPolicy policy;
   private final LegacyResourceSets resourceSets;
   private final ResourceTable resources;
   private final LegacyPeerState peerState;
   private final Heartbeat3Quirks quirks;
   private final Consumer<String> reporter;
-  private Policy policy;
   private Moment now;
   private boolean stallFree;
   private Moment stalledAt;
@@ -50,7 +50,7 @@ final class LegacyVotes implements Standby.OwnershipOps {
   private Holdings manualSets = Holdings.NONE;
 
   LegacyVotes(
-      Policy policy,
+      CurrentPolicy policy,
       LegacyResourceSets resourceSets,
       ResourceTable resources,
       LegacyPeerState peerState,
@@ -65,10 +65,6 @@ final class LegacyVotes implements Standby.OwnershipOps {
     this.reporter = reporter;
     this.now = now;
     this.stalledAt = now;
-  }
-
-  void setPolicy(Policy changed) {
-    policy = changed;
   }
 
   void beginStep(Moment moment, StallDetector stallDetector) {
@@ -101,7 +97,7 @@ final class LegacyVotes implements Standby.OwnershipOps {
   private boolean isReportCurrent() {
     return stallFree
         && peerState.hasValidReport()
-        && peerState.hasAcknowledgedRecently(now, policy.timing().deadtime())
+        && peerState.hasAcknowledgedRecently(now, policy.get().timing().deadtime())
         && peerState.hasAcknowledgedSince(stalledAt);
   }
 
@@ -169,7 +165,8 @@ final class LegacyVotes implements Standby.OwnershipOps {
   private LegacyPeerReport reportForUnknownHoldings(Phase phase) {
     Holdings taken =
         peerState
-            .setsTakenOverOneWayLink(now, policy.timing().keepaliveIntervals(Peer.RECONNECT_BEATS))
+            .setsTakenOverOneWayLink(
+                now, policy.get().timing().keepaliveIntervals(Peer.RECONNECT_BEATS))
             .fromOtherViewpoint();
     boolean heldByBoth = phase.isStable() && !taken.isDisjointFrom(resourceSets.keptSets());
     return new LegacyPeerReport(
@@ -245,12 +242,13 @@ final class LegacyVotes implements Standby.OwnershipOps {
       Stance notHeldStance = resourceSet.isDisjointFrom(failedOnPeer) ? Stance.IDLE : Stance.UNFIT;
       // Only the peer's heartbeats show that it hands a set over because of a failed start.
       boolean stays = !resourceSet.isDisjointFrom(manualSets.minus(failedOnPeer));
-      Handover toUs = new Handover(policy.self(), stays, Duration.ZERO);
+      Handover toUs = new Handover(policy.get().self(), stays, Duration.ZERO);
       entries.add(
           new OwnershipReport.Entry(
               resourceSets.bundleName(resourceSet),
               resourceSet.isDisjointFrom(peerHoldings) ? notHeldStance : heldStance,
-              Optional.of(resourceSet.isDisjointFrom(free) ? peerState.name() : policy.self()),
+              Optional.of(
+                  resourceSet.isDisjointFrom(free) ? peerState.name() : policy.get().self()),
               Optional.of(toUs).filter(_ -> !resourceSet.isDisjointFrom(handedOver))));
     }
     return entries;

@@ -14,7 +14,7 @@ import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.NodeUuid;
 import heartbeat4j.protocol.model.message.Body;
 import heartbeat4j.protocol.model.message.Message;
-import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.policy.CurrentPolicy;
 import heartbeat4j.protocol.model.step.Action;
 import heartbeat4j.protocol.model.step.Outbox;
 import heartbeat4j.protocol.model.step.StateChange;
@@ -83,16 +83,16 @@ public final class Membership {
   private final TreeSet<NodeName> unknownNodes = new TreeSet<>();
   private final TreeSet<NodeName> dismissed = new TreeSet<>();
   private final TreeMap<String, Long> ignoredCounts = new TreeMap<>();
+  private final CurrentPolicy policy;
   private final Outbox outbox;
   private final Transmitter transmitter;
   private final long ackEvery;
-  private Policy policy;
   private boolean communicationUp;
   private LocalHealth health = new LocalHealth();
   private final Duration initialTimeout;
 
   public Membership(
-      Policy policy,
+      CurrentPolicy policy,
       Transmitter transmitter,
       Outbox outbox,
       Moment now,
@@ -102,19 +102,15 @@ public final class Membership {
     this.transmitter = transmitter;
     this.outbox = outbox;
     this.initialTimeout = initialTimeout;
-    this.ackEvery = Math.clamp((long) ACK_EVERY * policy.peers().size(), 1, ACK_EVERY_MAX);
+    this.ackEvery = Math.clamp((long) ACK_EVERY * policy.get().peers().size(), 1, ACK_EVERY_MAX);
     long seed = transmitter.generation().number();
-    for (NodeName name : policy.peers()) {
+    for (NodeName name : policy.get().peers()) {
       seed = seed * 31 + name.text().length();
-      Peer peer = new Peer(name, now, policy.timing().deadtime(), new Jitter(seed));
+      Peer peer = new Peer(name, now, policy.get().timing().deadtime(), new Jitter(seed));
       Optional.ofNullable(remembered.get(name)).ifPresent(peer::restore);
       peers.put(name, peer);
     }
     this.peerList = List.copyOf(peers.values());
-  }
-
-  public void setPolicy(Policy changed) {
-    policy = changed;
   }
 
   /** What each known peer last advertised, for this node's next generation. */
@@ -161,7 +157,7 @@ public final class Membership {
   /** Unknown until a message from that node is received. */
   public NodeUuid uuidOf(NodeName name) {
     Peer peer = peers.get(name);
-    if (name.equals(policy.self())) {
+    if (name.equals(policy.get().self())) {
       return transmitter.uuid();
     }
     return peer == null ? NodeUuid.UNKNOWN : peer.uuid();
@@ -171,13 +167,13 @@ public final class Membership {
   void addPeer(Moment now, NodeName name) {
     dismissed.remove(name);
     Jitter jitter = new Jitter(transmitter.generation().number() + peers.size());
-    peers.putIfAbsent(name, new Peer(name, now, policy.timing().deadtime(), jitter));
+    peers.putIfAbsent(name, new Peer(name, now, policy.get().timing().deadtime(), jitter));
     peerList = List.copyOf(peers.values());
   }
 
   /** Ignores a dead node from now on; if it is in ha.cf, it stays in the table as dead. */
   void removeOrIgnorePeer(NodeName name) {
-    if (policy.nodes().contains(name)) {
+    if (policy.get().nodes().contains(name)) {
       dismissed.add(name);
     } else {
       peers.remove(name);
@@ -206,20 +202,21 @@ public final class Membership {
 
   private Arrival filterAndApplyMessage(Moment now, Message message, LinkName link) {
     Message.Header header = message.header();
-    if (header.source().equals(policy.self())) {
+    if (header.source().equals(policy.get().self())) {
       return new Arrival.Ignored(OWN_PACKET);
     }
     Peer peer = peers.get(header.source());
     if (peer == null || dismissed.contains(header.source())) {
       return rejectUnknownNode(header.source());
     }
-    boolean byName = header.destination().map(policy.self()::equals).orElse(true);
+    boolean byName = header.destination().map(policy.get().self()::equals).orElse(true);
     if (header.sequence() == 0) {
       return new Arrival.Accepted(peer, byName, PeerChange.NONE);
     }
     String state = peer.state();
     Duration silence = now.since(peer.lastHeartbeatAt());
-    Peer.Receipt receipt = peer.receive(now, message, link, policy.timing().retransmitDelay());
+    Peer.Receipt receipt =
+        peer.receive(now, message, link, policy.get().timing().retransmitDelay());
     if (receipt.change() == PeerChange.RESTARTED) {
       outbox.log(INFO, "Heartbeat restart on node " + peer.name());
       transmitter.onPeerRestarted(peer);
@@ -292,7 +289,7 @@ public final class Membership {
           "it was silent for %s but has not restarted".formatted(Formats.seconds(silence)),
           "Node %s is in contact again".formatted(peer.name()));
     } else if (change == PeerChange.NONE
-        && silence.compareTo(health.extendTimeout(policy.timing().warntime())) > 0) {
+        && silence.compareTo(health.extendTimeout(policy.get().timing().warntime())) > 0) {
       outbox.log(
           WARN,
           "Late heartbeat: Node %s: interval %d ms".formatted(peer.name(), silence.toMillis()));
@@ -386,8 +383,8 @@ public final class Membership {
 
   /** Requests the retransmission of missing messages. */
   public void requestRetransmissions(Moment now) {
-    Duration delay = policy.timing().retransmitDelay();
-    Duration deadtime = policy.timing().deadtime();
+    Duration delay = policy.get().timing().retransmitDelay();
+    Duration deadtime = policy.get().timing().deadtime();
     Duration timeout = deadtime.plus(deadtime);
     for (Peer peer : peers.values()) {
       if (peer.isDead()) {

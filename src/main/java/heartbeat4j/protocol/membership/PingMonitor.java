@@ -64,7 +64,7 @@ public final class PingMonitor {
   public PingMonitor(PingNodes policy, Outbox outbox, Moment now, Duration initialTimeout) {
     this.outbox = outbox;
     this.initialTimeout = initialTimeout;
-    setPolicy(now, policy);
+    setPingNodes(now, policy);
   }
 
   /** The network is known to be up, so deadping applies from the start. */
@@ -73,7 +73,7 @@ public final class PingMonitor {
   }
 
   /** Applies a reload: existing ping nodes keep their state, and new ones get a full deadping. */
-  public void setPolicy(Moment now, PingNodes changed) {
+  public void setPingNodes(Moment now, PingNodes changed) {
     policy = changed;
     watched.keySet().removeIf(name -> changed.find(name).isEmpty());
     changed.nodes().forEach(node -> watched.putIfAbsent(node.name(), new Watched(node, now)));

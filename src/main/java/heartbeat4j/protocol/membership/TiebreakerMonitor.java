@@ -2,8 +2,8 @@ package heartbeat4j.protocol.membership;
 
 import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.policy.CurrentPolicy;
 import heartbeat4j.protocol.model.policy.PingNodes;
-import heartbeat4j.protocol.model.policy.Policy;
 import heartbeat4j.protocol.model.policy.Tiebreaker;
 import heartbeat4j.protocol.model.step.Action;
 import heartbeat4j.protocol.model.step.Outbox;
@@ -13,33 +13,32 @@ import java.util.Map;
 
 /** Pings the tie-breakers with every heartbeat, and tracks the latest reply of each. */
 public final class TiebreakerMonitor {
+  private final CurrentPolicy policy;
   private final Outbox outbox;
   private final Map<NodeName, Moment> replied = new LinkedHashMap<>();
-  private Policy policy;
 
   /** Whether this generation has ended because it reached neither its peer nor a tie-breaker. */
   private boolean endedIsolated;
 
   private boolean beganIsolated;
 
-  public TiebreakerMonitor(Policy policy, Outbox outbox) {
+  public TiebreakerMonitor(CurrentPolicy policy, Outbox outbox) {
     this.outbox = outbox;
-    setPolicy(policy);
+    this.policy = policy;
   }
 
-  public void setPolicy(Policy changed) {
-    policy = changed;
-    replied.keySet().retainAll(changed.tiebreaker().addresses());
+  public void onPolicyChanged() {
+    replied.keySet().retainAll(policy.get().tiebreaker().addresses());
   }
 
   public Tiebreaker policy() {
-    return policy.tiebreaker();
+    return policy.get().tiebreaker();
   }
 
   /** Pings the tie-breakers, except those that {@link PingMonitor} pings anyway. */
   public void pingAll(Moment now) {
     for (NodeName address : policy().addresses()) {
-      if (policy.pings().find(address).isEmpty()) {
+      if (policy.get().pings().find(address).isEmpty()) {
         outbox.add(new Action.Ping(PingMonitor.buildPingRequest(now, address, PingNodes.HOST)));
       }
     }
@@ -62,9 +61,9 @@ public final class TiebreakerMonitor {
    * without its peer; otherwise none.
    */
   public List<NodeName> findMissing(Moment now) {
-    Moment since = now.minus(policy.voteHoldTime());
+    Moment since = now.minus(policy.get().voteHoldTime());
     if (!policy().isConfigured()
-        || policy.nodes().size() != 2
+        || policy.get().nodes().size() != 2
         || countReachedSince(since) >= policy().repliesNeeded()) {
       return List.of();
     }

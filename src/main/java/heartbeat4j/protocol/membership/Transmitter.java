@@ -8,7 +8,7 @@ import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.NodeUuid;
 import heartbeat4j.protocol.model.message.Body;
 import heartbeat4j.protocol.model.message.Message;
-import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.policy.CurrentPolicy;
 import heartbeat4j.protocol.model.step.Action;
 import heartbeat4j.protocol.model.step.Outbox;
 import java.time.Duration;
@@ -33,6 +33,7 @@ public final class Transmitter {
   /** A packet is not resent twice within the retransmit delay minus this slack. */
   private static final Duration RETRANSMIT_SLACK = Duration.ofMillis(10);
 
+  private final CurrentPolicy policy;
   private final NodeUuid uuid;
   private final Generation generation;
   private final Outbox outbox;
@@ -40,22 +41,17 @@ public final class Transmitter {
   private final LinkedHashMap<Long, Moment> heartbeatTimes = new LinkedHashMap<>();
   private final TreeSet<Long> reportSequences = new TreeSet<>();
   private final Map<NodeName, Long> sentBeforeRestart = new TreeMap<>();
-  private Policy policy;
   private long lastSent;
 
   /** Set before the first message of a generation that a rejoin begins. */
   private boolean rejoined;
 
-  public Transmitter(Policy policy, NodeUuid uuid, Generation generation, Outbox outbox) {
+  public Transmitter(CurrentPolicy policy, NodeUuid uuid, Generation generation, Outbox outbox) {
     check(generation.number() > 0, "generation %s", generation);
     this.policy = policy;
     this.uuid = uuid;
     this.generation = generation;
     this.outbox = outbox;
-  }
-
-  public void setPolicy(Policy changed) {
-    policy = changed;
   }
 
   public void markRejoined() {
@@ -112,7 +108,15 @@ public final class Transmitter {
       Body body, Optional<NodeName> to, NodeUuid toUuid, List<Message.Text> extra, long sequence) {
     Message.Header header =
         new Message.Header(
-            policy.self(), uuid, sequence, generation, 0, "", policy.packetTtl(), to, toUuid);
+            policy.get().self(),
+            uuid,
+            sequence,
+            generation,
+            0,
+            "",
+            policy.get().packetTtl(),
+            to,
+            toUuid);
     return new Message(header, body, extra);
   }
 
@@ -194,7 +198,7 @@ public final class Transmitter {
 
   private boolean mayRetransmit(Moment now, long sequence) {
     Moment before = retransmitted.get(sequence);
-    Duration pause = policy.timing().retransmitDelay().minus(RETRANSMIT_SLACK);
+    Duration pause = policy.get().timing().retransmitDelay().minus(RETRANSMIT_SLACK);
     return before == null || now.since(before).compareTo(pause) >= 0;
   }
 

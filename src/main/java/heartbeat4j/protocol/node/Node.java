@@ -29,6 +29,7 @@ import heartbeat4j.protocol.model.NodeUuid;
 import heartbeat4j.protocol.model.message.Acknowledgement;
 import heartbeat4j.protocol.model.message.Body;
 import heartbeat4j.protocol.model.message.Message;
+import heartbeat4j.protocol.model.policy.CurrentPolicy;
 import heartbeat4j.protocol.model.policy.Policy;
 import heartbeat4j.protocol.model.resource.BuiltInAddresses;
 import heartbeat4j.protocol.model.resource.Group;
@@ -79,6 +80,7 @@ import java.util.SortedMap;
  * after all queued input.
  */
 public final class Node implements ClusterView {
+  private final CurrentPolicy policy;
   private final NodeUuid uuid;
   private final Outbox outbox = new Outbox();
   private final Transmitter transmitter;
@@ -114,7 +116,6 @@ public final class Node implements ClusterView {
   private final ClusterAssessment assessment;
   private final SteadyState steadyState;
   private final EvaluationBatch batch = new EvaluationBatch();
-  private Policy policy;
 
   private Moment wake;
 
@@ -143,23 +144,23 @@ public final class Node implements ClusterView {
   /** Begins a generation with another placement than the standard one. */
   public Node(
       Moment now,
-      Policy policy,
+      Policy configured,
       NodeUuid uuid,
       Generation generation,
       List<Group> leftRunning,
       PreviousGeneration former,
       PlacementFactory placement) {
-    this.policy = policy;
+    this.policy = new CurrentPolicy(configured);
     this.uuid = uuid;
     this.transmitter = new Transmitter(policy, uuid, generation, outbox);
-    Duration initialTimeout = former.joined() ? Duration.ZERO : policy.timing().initdead();
+    Duration initialTimeout = former.joined() ? Duration.ZERO : configured.timing().initdead();
     this.membership =
         new Membership(policy, transmitter, outbox, now, initialTimeout, former.peers());
     this.awaitedPeers = new AwaitedPeers(membership.peers());
-    this.rollbackDetector = new RollbackDetector(policy.self(), transmitter);
+    this.rollbackDetector = new RollbackDetector(configured.self(), transmitter);
     this.silentNodes = new SilentNodes(outbox, rollbackDetector);
-    this.roster = new Roster(policy, membership, outbox);
-    this.pingMonitor = new PingMonitor(policy.pings(), outbox, now, initialTimeout);
+    this.roster = new Roster(configured, membership, outbox);
+    this.pingMonitor = new PingMonitor(configured.pings(), outbox, now, initialTimeout);
     this.stallDetector = new StallDetector(now);
     this.commonSilence = new CommonSilence(membership, pingMonitor, stallDetector);
     membership.setLocalHealth(stallDetector.localHealth());
@@ -182,7 +183,7 @@ public final class Node implements ClusterView {
             placement);
     this.ownership = newOwnership(now);
     this.stallResponse = new StallResponse(stallDetector, ownership, outbox);
-    this.compactor = new ReportCompactor(policy);
+    this.compactor = new ReportCompactor(configured);
     this.ipfail = new Ipfail(policy, transmitter, outbox, pingMonitor, ownership);
     this.clients = new ClientPrograms(outbox);
     this.plannedRestart =
@@ -226,7 +227,7 @@ public final class Node implements ClusterView {
 
   private ScriptMessages newScriptMessages() {
     return new ScriptMessages(
-        policy.self(), transmitter, outbox, membership, roster, resources, ownership, ipfail);
+        policy.get().self(), transmitter, outbox, membership, roster, resources, ownership, ipfail);
   }
 
   private HeartbeatBuilder newHeartbeatBuilder() {
@@ -280,14 +281,14 @@ public final class Node implements ClusterView {
   public List<Action> step(Moment now, Event event) {
     outbox.beginStep(now);
     StallDetector.Lateness lateness =
-        stallDetector.detectStall(now, policy, ownership.areHeartbeatsSuspended());
+        stallDetector.detectStall(now, policy.get(), ownership.areHeartbeatsSuspended());
     ownership.beginStep(now, stallDetector, event);
     stallResponse.warnOrRejoin(
-        lateness, policy.nodes().size() > 1 || condition.memberChange().isChanging());
-    steadyState.onEvent(now, policy, event);
+        lateness, policy.get().nodes().size() > 1 || condition.memberChange().isChanging());
+    steadyState.onEvent(now, policy.get(), event);
     // An action at this point stems from a stall or from expired votes, which must not wait.
     boolean deferred =
-        batch.mayDefer(now, event, wake, ownership.batchDelay(), policy)
+        batch.mayDefer(now, event, wake, ownership.batchDelay(), policy.get())
             && outbox.pendingActions().isEmpty();
     dispatch(now, event);
     if (deferred) {
@@ -317,7 +318,7 @@ public final class Node implements ClusterView {
         condition.tiebreaker().onReply(node, PingMonitor.parseEchoedSendTime(now, echo));
       }
       case Event.CarrierChanged(LinkName link, boolean present) ->
-          stallDetector.localHealth().setCarrier(link, present, policy.links());
+          stallDetector.localHealth().setCarrier(link, present, policy.get().links());
       case Event.HostSeen(NodeName host, HostEvidence evidence, String detail) -> {
         silentNodes.recordEvidence(now, host, evidence, detail);
         if (evidence == HostEvidence.OTHER_KEY) {
@@ -344,7 +345,7 @@ public final class Node implements ClusterView {
       case Event.FenceFinished(FenceId attempt, FenceResult result) ->
           ownership.fences().onAttemptEnded(now, attempt, result);
       case Event.CommandReceived(RequestId request, Event.OperatorCommand command) ->
-          operatorRequests.executeAndReply(now, policy, request, command);
+          operatorRequests.executeAndReply(now, policy.get(), request, command);
       case Event.RestartRequested(RequestId request, int seconds) -> {
         plannedRestart.begin(now, request, seconds);
         heartbeatSender.makeDue(now);
@@ -366,22 +367,23 @@ public final class Node implements ClusterView {
   private void evaluateUnlessSteady(Moment now) {
     boolean heartbeatDue = heartbeatSender.isDue(now);
     if (now.hasReached(nextTimer)
-        || !steadyState.maySkipEvaluation(now, policy, outbox.pendingActions(), heartbeatDue)) {
+        || !steadyState.maySkipEvaluation(
+            now, policy.get(), outbox.pendingActions(), heartbeatDue)) {
       evaluate(now);
       return;
     }
     assessment.sampleIfDue(now);
     if (heartbeatDue) {
-      heartbeatSender.repeat(now, policy);
+      heartbeatSender.repeat(now, policy.get());
       pingAll(now);
     }
   }
 
   /** Derives all decisions again from the current state. */
   private void evaluate(Moment now) {
-    awaitedPeers.update(policy);
+    awaitedPeers.update(policy.get());
     condition.selfFence().checkPendingFeed(now);
-    resources.regroup(isolation.isolatedGroups(now, policy, ownership.usesLegacyProtocol()));
+    resources.regroup(isolation.isolatedGroups(now, policy.get(), ownership.usesLegacyProtocol()));
     ownership.setPingLimits(ipfail.updatePingLimits(now));
     // Before the ownership protocol, which may let a blocked group continue to run.
     stopFailures.evaluate();
@@ -401,17 +403,17 @@ public final class Node implements ClusterView {
     if (!outbox.isProcessEnding()) {
       ipfail.evaluate(now);
     }
-    stallResponse.updateHealth(now, policy);
+    stallResponse.updateHealth(now, policy.get());
     if (!ownership.areHeartbeatsSuspended()) {
-      silentNodes.logDiagnoses(now, membership.peers(), policy.timing());
+      silentNodes.logDiagnoses(now, membership.peers(), policy.get().timing());
     }
     context.mismatches().logChanges(outbox);
     membership.updateCommunicationUp();
     waits.trackAndLogLongWaits(now, Waits.currentWaits(membership, ownership));
     assessment.sampleIfDue(now);
-    if (heartbeatSender.sendIfDue(now, policy)) {
+    if (heartbeatSender.sendIfDue(now, policy.get())) {
       pingAll(now);
-      steadyState.onHeartbeatBuilt(now, policy, heartbeatSender.hasRepeatedHeartbeat());
+      steadyState.onHeartbeatBuilt(now, policy.get(), heartbeatSender.hasRepeatedHeartbeat());
     } else {
       steadyState.evaluateUntilNextHeartbeat();
     }
@@ -439,7 +441,7 @@ public final class Node implements ClusterView {
   private boolean mayJoin() {
     boolean peersKnown = membership.isCommunicationUp();
     return (peersKnown && pingMonitor.haveAllRepliedOrDied())
-        || (peersKnown && policy.requiresMajority())
+        || (peersKnown && policy.get().requiresMajority())
         || (condition.memberChange().isChanging() && !awaitedPeers.isWaitingForAll());
   }
 
@@ -455,7 +457,7 @@ public final class Node implements ClusterView {
       }
       clients.onNodeDied(deadPeer.name());
     }
-    predictor.prepareLikelyTakeovers(now, policy, stallDetector, ownership);
+    predictor.prepareLikelyTakeovers(now, policy.get(), stallDetector, ownership);
     pingMonitor.detectFailures(now, stallDetector);
     membership.requestRetransmissions(now);
   }
@@ -475,7 +477,7 @@ public final class Node implements ClusterView {
       return;
     }
     Acknowledgement acknowledgement =
-        Acknowledgement.in(wireMessage.body(), policy.self(), transmitter.generation());
+        Acknowledgement.in(wireMessage.body(), policy.get().self(), transmitter.generation());
     condition.memberChange().onMessage(now, wireMessage, acknowledgement);
     if (!condition.memberChange().passesShutdownReplayCheck(wireMessage)) {
       return;
@@ -518,7 +520,7 @@ public final class Node implements ClusterView {
   private boolean rejoinIfRolledBack(Moment now, Peer peer, Message message) {
     Optional<String> reason = rollbackDetector.detectRollback(now, peer, message);
     if (reason.isEmpty()
-        && rollbackDetector.suspectsRollback(now, peer, policy.timing())
+        && rollbackDetector.suspectsRollback(now, peer, policy.get().timing())
         && resources.isReleased(Holdings.ALL)) {
       reason = rollbackDetector.assumeRollback(message.header());
     }
@@ -548,7 +550,7 @@ public final class Node implements ClusterView {
       }
       case Body.CannotRetransmit(long sequence, _) -> peer.receiveWindow().stopRequesting(sequence);
       case Body.ClearRequest request -> {
-        clusterClear.onRequest(policy, peer, request);
+        clusterClear.onRequest(policy.get(), peer, request);
         forwardToOwnership(peer, message, Acknowledgement.NONE);
       }
       case Body.ClearAnswer answer -> clusterClear.onAnswer(peer, answer);
@@ -583,33 +585,32 @@ public final class Node implements ClusterView {
     }
   }
 
-  private void changePolicy(Moment now, Policy configured) {
+  /** Replaces the policy, and updates the state that is derived from it. */
+  private void changePolicy(Moment now, Policy changed) {
+    Policy previous = policy.configured();
     check(
-        configured.self().equals(policy.self()) && configured.nodes().equals(policy.nodes()),
+        changed.self().equals(previous.self()) && changed.nodes().equals(previous.nodes()),
         "the nodes changed from %s to %s",
-        policy.nodes(),
-        configured.nodes());
-    Policy changed = ownership.adaptPolicy(configured);
-    policy = changed;
-    transmitter.setPolicy(changed);
-    membership.setPolicy(changed);
-    pingMonitor.setPolicy(now, changed.pings());
-    exclusion.setPolicy(configured);
-    compactor.setPolicy(configured);
-    resources.setPolicy(changed);
-    stopFailures.setPolicy(changed);
-    ownership.setPolicy(changed);
-    plannedRestart.setPolicy(changed);
-    ipfail.setPolicy(changed);
-    condition.setPolicy(now, changed);
-    roleNotifier.setPolicy(changed);
-    assessment.setPolicy(changed);
+        previous.nodes(),
+        changed.nodes());
+    policy.replace(changed, ownership.movesAfterReload(changed.moves()));
+    pingMonitor.setPingNodes(now, changed.pings());
+    compactor.indexGroups(changed);
+    // The groups need the new checksums, and the ownership protocol needs the new groups.
+    exclusion.onPolicyChanged(previous);
+    resources.onPolicyChanged();
+    ownership.onPolicyChanged();
+    ipfail.onPolicyChanged();
+    condition.onPolicyChanged(now, changed.health());
+    roleNotifier.onPolicyChanged();
+    assessment.onPolicyChanged();
     outbox.logDecision(INFO, "Configuration reloaded.", "an operator requested it");
   }
 
   /** The peer for which a rejected packet from this address would be a sign of life. */
   public Optional<NodeName> findUnseenPeerAt(String address) {
-    return awaitedPeers.findUnseenPeerAt(policy, address, condition.memberChange()::addressesOf);
+    return awaitedPeers.findUnseenPeerAt(
+        policy.get(), address, condition.memberChange()::addressesOf);
   }
 
   /** Whether heartbeats are suspended while this node releases groups that were taken over. */
@@ -641,7 +642,7 @@ public final class Node implements ClusterView {
     if (ownership.areHeartbeatsSuspended()) {
       return ownership.wakeAt();
     }
-    Moment next = Moment.earlier(membership.wakeAt(stallDetector), predictor.wakeAt(policy));
+    Moment next = Moment.earlier(membership.wakeAt(stallDetector), predictor.wakeAt(policy.get()));
     next = Moment.earlier(next, pingMonitor.wakeAt(stallDetector));
     next = Moment.earlier(next, ipfail.wakeAt());
     next = Moment.earlier(next, plannedRestart.wakeAt());
@@ -649,7 +650,7 @@ public final class Node implements ClusterView {
     next = Moment.earlier(next, commonSilence.wakeAt());
     next = Moment.earlier(next, condition.admin().wakeAt());
     next = Moment.earlier(next, condition.memberChange().wakeAt());
-    next = Moment.earlier(next, stallDetector.localHealth().wakeAt(policy.timing()));
+    next = Moment.earlier(next, stallDetector.localHealth().wakeAt(policy.get().timing()));
     return Moment.earlier(next, ownership.wakeAt());
   }
 
@@ -665,13 +666,14 @@ public final class Node implements ClusterView {
 
   /** See {@link InterruptingReload}. */
   public Optional<String> findReloadObstacle(Policy changed, Moment requestedAt) {
-    return new InterruptingReload(policy, peers(), ownership, resources)
+    return new InterruptingReload(policy.get(), peers(), ownership, resources)
         .findObstacle(changed, requestedAt);
   }
 
   /** Why this generation cannot pass its groups on to one with other nodes right now. */
   public Optional<CommandResult> nodeListChangeRefusal(Policy changed) {
-    return NodeListReload.refusal(policy, changed, ownership, resources, condition.selfFence());
+    return NodeListReload.refusal(
+        policy.get(), changed, ownership, resources, condition.selfFence());
   }
 
   /**
@@ -810,7 +812,7 @@ public final class Node implements ClusterView {
   public Status status(Moment now) {
     return Snapshot.of(
         now,
-        policy,
+        policy.get(),
         membership,
         pingMonitor,
         ipfail,
@@ -824,7 +826,7 @@ public final class Node implements ClusterView {
 
   /** Whether this node would fence that node automatically now, or why not, as a sentence. */
   public String explainFenceDecision(Moment now, NodeName name) {
-    return FenceLog.manualFenceRefusal(policy, name)
+    return FenceLog.manualFenceRefusal(policy.get(), name)
         .map(reason -> "no: " + reason)
         .orElseGet(() -> ownership.fences().explainDecision(now, name));
   }

@@ -12,7 +12,7 @@ import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.message.AddressReport;
 import heartbeat4j.protocol.model.message.Body;
 import heartbeat4j.protocol.model.policy.AddressLease;
-import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.policy.CurrentPolicy;
 import heartbeat4j.protocol.model.step.Action;
 import heartbeat4j.protocol.model.step.Event;
 import heartbeat4j.protocol.model.step.Outbox;
@@ -39,11 +39,11 @@ import java.util.OptionalInt;
 final class PlannedRestart {
   private static final String ACCEPTED_REPLY = "its resources stay running";
 
+  private final CurrentPolicy policy;
   private final RestartView ownership;
   private final SelfFence selfFence;
   private final Transmitter transmitter;
   private final Outbox outbox;
-  private Policy policy;
   private Optional<Announced> announced = Optional.empty();
 
   /**
@@ -60,7 +60,7 @@ final class PlannedRestart {
   }
 
   PlannedRestart(
-      Policy policy,
+      CurrentPolicy policy,
       RestartView ownership,
       SelfFence selfFence,
       Transmitter transmitter,
@@ -72,22 +72,18 @@ final class PlannedRestart {
     this.outbox = outbox;
   }
 
-  void setPolicy(Policy changed) {
-    policy = changed;
-  }
-
   void begin(Moment now, RequestId request, int seconds) {
     if (announced.isPresent()) {
       reply(request, CommandResult.refused("a restart is already in progress"));
       return;
     }
-    int bound = AddressLease.maxRestartSeconds(seconds, policy.timing());
+    int bound = AddressLease.maxRestartSeconds(seconds, policy.get().timing());
     if (bound == 0) {
       reply(
           request,
           CommandResult.refused(
               "initdead (%s) is too short for a restart"
-                  .formatted(Formats.seconds(policy.timing().initdead()))));
+                  .formatted(Formats.seconds(policy.get().timing().initdead()))));
       return;
     }
     Duration within = Duration.ofSeconds(bound);
@@ -154,7 +150,7 @@ final class PlannedRestart {
   /** A silent peer may still receive this node's heartbeats, so a few are sent anyway. */
   private Optional<Moment> announcedAtWithoutPeers(Moment now, Announced restart) {
     Duration announcementTime =
-        policy.timing().keepaliveIntervals(RestartRules.UNACKNOWLEDGED_HEARTBEATS);
+        policy.get().timing().keepaliveIntervals(RestartRules.UNACKNOWLEDGED_HEARTBEATS);
     return now.hasReached(restart.beganAt().plus(announcementTime))
         ? Optional.of(restart.beganAt())
         : Optional.empty();
@@ -168,7 +164,7 @@ final class PlannedRestart {
     if (legacyPeer.isPresent()) {
       return Optional.of(
           "%s runs Heartbeat 3, which takes over after deadtime (%s)"
-              .formatted(legacyPeer.get(), Formats.seconds(policy.timing().deadtime())));
+              .formatted(legacyPeer.get(), Formats.seconds(policy.get().timing().deadtime())));
     }
     if (hasNoLivePeer() && !restart.alone()) {
       return Optional.of("the peer has died or shut down meanwhile");
@@ -210,7 +206,7 @@ final class PlannedRestart {
       return heartbeat;
     }
     Duration within = announced.get().within();
-    boolean leased = !(policy.lease() instanceof AddressLease.Off);
+    boolean leased = !(policy.get().lease() instanceof AddressLease.Off);
     AddressReport addresses = heartbeat.addresses();
     int leaseSeconds = Math.max((int) within.toSeconds(), addresses.lease().orElse(0));
     OptionalInt lease = leased ? OptionalInt.of(leaseSeconds) : OptionalInt.empty();

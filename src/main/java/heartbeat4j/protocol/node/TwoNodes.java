@@ -10,8 +10,8 @@ import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.message.Acknowledgement;
 import heartbeat4j.protocol.model.message.Body;
 import heartbeat4j.protocol.model.message.Message;
+import heartbeat4j.protocol.model.policy.CurrentPolicy;
 import heartbeat4j.protocol.model.policy.GroupMoves;
-import heartbeat4j.protocol.model.policy.Policy;
 import heartbeat4j.protocol.model.step.Event;
 import heartbeat4j.protocol.ownership.ForwardingOwnership;
 import heartbeat4j.protocol.ownership.OwnershipProtocol;
@@ -29,30 +29,30 @@ import java.util.Optional;
  * restart.
  */
 final class TwoNodes extends ForwardingOwnership {
+  private final CurrentPolicy policy;
   private final RuleContext context;
   private final Peer peer;
   private final ConfigConsistency consistency;
-  private Policy policy;
   private OwnershipProtocol protocol;
-  private GroupMoves configuredMoves;
-  private GroupMoves moves;
   private Moment now;
   private Optional<StallDetector> stallDetector = Optional.empty();
   private Event event = new Event.TimePassed();
 
-  TwoNodes(Policy policy, Peer peer, RuleContext context, Moment now) {
+  TwoNodes(CurrentPolicy policy, Peer peer, RuleContext context, Moment now) {
     this.policy = policy;
     this.peer = peer;
     this.context = context;
     this.consistency = context.consistency();
     this.now = now;
-    this.configuredMoves = policy.moves();
-    this.moves = configuredMoves;
     this.protocol = newProtocol();
   }
 
+  private GroupMoves moves() {
+    return policy.get().moves();
+  }
+
   private OwnershipProtocol newProtocol() {
-    return moves == GroupMoves.AS_HEARTBEAT
+    return moves() == GroupMoves.AS_HEARTBEAT
         ? new LegacyPeerAdapter(policy, peer, context, now)
         : new VotingOwnership(policy, List.of(peer), context, now);
   }
@@ -76,26 +76,25 @@ final class TwoNodes extends ForwardingOwnership {
    * @param peerMoves the peer's mode, as far as it is known
    */
   private void switchProtocolIfNeeded(GroupMoves peerMoves) {
-    GroupMoves next = configuredMoves.stricterOf(peerMoves);
+    GroupMoves next = policy.configured().moves().stricterOf(peerMoves);
     // A new protocol would not know that an absent peer shut down or was fenced, and fence it.
-    if (next == moves || isLeaving() || peer.isDead() || peer.isShuttingDown()) {
+    if (next == moves() || isLeaving() || peer.isDead() || peer.isShuttingDown()) {
       return;
     }
-    moves = next;
     context
         .outbox()
         .logDecision(
             INFO,
-            switch (moves) {
+            switch (next) {
               case AS_HEARTBEAT -> "Groups move as with Heartbeat 3.";
               case TOGETHER -> "The groups of a node move together.";
               case LINKED -> "The groups of a node fail over together.";
               case ALONE -> "Groups move independently.";
             },
-            switchReason(peerMoves));
+            switchReason(next, peerMoves));
     boolean ordered = protocol.stopForProtocolSwitch();
-    policy = policy.withMoves(moves);
-    context.resources().setPolicy(policy);
+    policy.setEffectiveMoves(next);
+    context.resources().onPolicyChanged();
     context.phaseTracker().resetToInitPhase(ordered);
     protocol = newProtocol();
     stallDetector.ifPresent(it -> protocol.beginStep(now, it, event));
@@ -104,11 +103,11 @@ final class TwoNodes extends ForwardingOwnership {
     }
   }
 
-  private String switchReason(GroupMoves peerMoves) {
-    if (moves == GroupMoves.AS_HEARTBEAT) {
+  private String switchReason(GroupMoves next, GroupMoves peerMoves) {
+    if (next == GroupMoves.AS_HEARTBEAT) {
       return peer.name() + " runs Heartbeat 3 or an earlier heartbeat4j release";
     }
-    return moves.advertisedMode() == peerMoves
+    return next.advertisedMode() == peerMoves
         ? "%s advertises the same mode".formatted(peer.name())
         : "this node's configuration requires it";
   }
@@ -146,7 +145,7 @@ final class TwoNodes extends ForwardingOwnership {
   @Override
   public void onPeerGenerationChanged(Peer changed, PeerChange change) {
     protocol.onPeerGenerationChanged(changed, change);
-    switchProtocolIfNeeded(consistency.groupMovesOf(peer).orElse(moves));
+    switchProtocolIfNeeded(consistency.groupMovesOf(peer).orElse(moves()));
   }
 
   @Override
@@ -158,18 +157,13 @@ final class TwoNodes extends ForwardingOwnership {
   }
 
   @Override
-  public Policy adaptPolicy(Policy changed) {
-    configuredMoves = changed.moves();
-    if (configuredMoves.advertisedMode() == moves.advertisedMode()) {
-      moves = configuredMoves;
-    }
-    return changed.withMoves(moves);
+  public GroupMoves movesAfterReload(GroupMoves configured) {
+    return configured.advertisedMode() == moves().advertisedMode() ? configured : moves();
   }
 
   @Override
-  public void setPolicy(Policy changed) {
-    policy = changed;
-    protocol.setPolicy(changed);
+  public void onPolicyChanged() {
+    protocol.onPolicyChanged();
   }
 
   @Override
@@ -182,7 +176,7 @@ final class TwoNodes extends ForwardingOwnership {
 
   @Override
   public void evaluate(boolean communicationUp) {
-    switchProtocolIfNeeded(consistency.groupMovesOf(peer).orElse(moves));
+    switchProtocolIfNeeded(consistency.groupMovesOf(peer).orElse(moves()));
     protocol.evaluate(communicationUp);
   }
 }

@@ -3,7 +3,7 @@ package heartbeat4j.protocol.ownership;
 import heartbeat4j.protocol.membership.Peer;
 import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeName;
-import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.policy.CurrentPolicy;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.status.Status;
@@ -36,7 +36,7 @@ public final class BundleTable {
   private final Map<GroupName, BundlePlacement> placements = new LinkedHashMap<>();
 
   public BundleTable(
-      Policy policy, Collection<Peer> peers, PlacementFactory factory, RuleContext context) {
+      CurrentPolicy policy, Collection<Peer> peers, PlacementFactory factory, RuleContext context) {
     LocalCondition local = context.condition();
     this.context = context;
     this.factory = factory;
@@ -56,7 +56,7 @@ public final class BundleTable {
             new HealthComparison(electorate, local.checks(), local.health()),
             local.failbackSchedule(),
             context.outbox());
-    this.candidacies = new Candidacies(policy, context.resources(), this::newCandidacy);
+    this.candidacies = new Candidacies(policy.get(), context.resources(), this::newCandidacy);
   }
 
   private Candidacy newCandidacy(ClaimState claim) {

@@ -6,7 +6,8 @@ import heartbeat4j.protocol.membership.TiebreakerMonitor;
 import heartbeat4j.protocol.membership.Transmitter;
 import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.policy.Check;
-import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.policy.CurrentPolicy;
+import heartbeat4j.protocol.model.policy.HealthRules;
 import heartbeat4j.protocol.model.step.Event;
 import heartbeat4j.protocol.model.step.Outbox;
 import heartbeat4j.protocol.resources.Checks;
@@ -33,7 +34,7 @@ public record LocalCondition(
     MissedChanges missedChanges) {
   public static LocalCondition of(
       Moment now,
-      Policy policy,
+      CurrentPolicy policy,
       LocalHealth health,
       List<Peer> peers,
       ResourceTable resources,
@@ -42,8 +43,8 @@ public record LocalCondition(
     return new LocalCondition(
         health,
         new TiebreakerMonitor(policy, outbox),
-        new Checks(now, policy.health(), resources, outbox),
-        new FailbackSchedule(policy.health()),
+        new Checks(now, policy.get().health(), resources, outbox),
+        new FailbackSchedule(policy.get().health()),
         new SelfFence(now, policy, resources, outbox),
         new Administration(policy, peers, resources, outbox),
         new MemberChange(now, policy, transmitter, outbox),
@@ -60,13 +61,13 @@ public record LocalCondition(
             && open == failbackSchedule.isWindowOpen());
   }
 
-  public void setPolicy(Moment now, Policy changed) {
-    tiebreaker.setPolicy(changed);
-    checks.setRules(now, changed.health());
-    failbackSchedule.setRules(changed.health());
-    selfFence.setPolicy(changed);
-    admin.setPolicy(now, changed);
-    memberChange.setPolicy(changed);
-    missedChanges.setPolicy(changed);
+  public void onPolicyChanged(Moment now, HealthRules rules) {
+    tiebreaker.onPolicyChanged();
+    checks.setRules(now, rules);
+    failbackSchedule.setRules(rules);
+    selfFence.onPolicyChanged();
+    admin.onPolicyChanged(now);
+    memberChange.onPolicyChanged();
+    missedChanges.onPolicyChanged();
   }
 }

@@ -6,7 +6,7 @@ import heartbeat4j.protocol.membership.StallDetector;
 import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.message.Acknowledgement;
 import heartbeat4j.protocol.model.message.Message;
-import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.policy.GroupMoves;
 import heartbeat4j.protocol.model.step.Event;
 import heartbeat4j.protocol.placement.PingLimits;
 
@@ -30,9 +30,9 @@ public interface OwnershipProtocol
    */
   boolean stopForProtocolSwitch();
 
-  /** Adapts a changed configuration to this protocol. */
-  default Policy adaptPolicy(Policy changed) {
-    return changed;
+  /** The mode in which groups move after a reload that configures the given one. */
+  default GroupMoves movesAfterReload(GroupMoves configured) {
+    return configured;
   }
 
   /**
@@ -43,7 +43,7 @@ public interface OwnershipProtocol
    */
   void beginStep(Moment moment, StallDetector stalls, Event event);
 
-  void setPolicy(Policy changed);
+  void onPolicyChanged();
 
   // ---- events ----
 

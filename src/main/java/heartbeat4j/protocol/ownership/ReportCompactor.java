@@ -35,10 +35,10 @@ public final class ReportCompactor {
 
   public ReportCompactor(Policy policy) {
     self = policy.self();
-    setPolicy(policy);
+    indexGroups(policy);
   }
 
-  public void setPolicy(Policy changed) {
+  public void indexGroups(Policy changed) {
     Map<String, GroupName> sorted = new TreeMap<>();
     Bundle.of(changed, changed.groups())
         .forEach(it -> sorted.put(it.loadSpreadOwnerOrder() + " " + it.name(), it.name()));

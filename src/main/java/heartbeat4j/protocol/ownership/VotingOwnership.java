@@ -18,7 +18,7 @@ import heartbeat4j.protocol.model.message.HealthReport;
 import heartbeat4j.protocol.model.message.Message;
 import heartbeat4j.protocol.model.message.OwnershipReport;
 import heartbeat4j.protocol.model.message.OwnershipReport.Stance;
-import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.policy.CurrentPolicy;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.status.Status;
 import heartbeat4j.protocol.model.step.Action;
@@ -66,6 +66,7 @@ public final class VotingOwnership implements OwnershipProtocol {
    */
   private static final Duration BATCH_DELAY = Duration.ofMillis(1);
 
+  private final CurrentPolicy policy;
   private final RuleContext context;
   private final Transmitter transmitter;
   private final Outbox outbox;
@@ -83,7 +84,6 @@ public final class VotingOwnership implements OwnershipProtocol {
   private final Tiebreak tiebreak;
   private final DirtyGroups dirtyGroups = new DirtyGroups();
   private final Candidacies candidacies;
-  private Policy policy;
   private final PhaseTracker phaseTracker;
   private Moment now;
 
@@ -94,12 +94,13 @@ public final class VotingOwnership implements OwnershipProtocol {
   private Predicate<GroupName> mayStart = _ -> true;
 
   /** Creates the protocol, which first waits for the local resources to be probed. */
-  public VotingOwnership(Policy policy, Collection<Peer> peers, RuleContext context, Moment now) {
+  public VotingOwnership(
+      CurrentPolicy policy, Collection<Peer> peers, RuleContext context, Moment now) {
     this(policy, new BundleTable(policy, peers, context.placementFactory(), context), context, now);
   }
 
   /** Creates the protocol around a table that the caller has adapted to its peer. */
-  public VotingOwnership(Policy policy, BundleTable table, RuleContext context, Moment now) {
+  public VotingOwnership(CurrentPolicy policy, BundleTable table, RuleContext context, Moment now) {
     LocalCondition condition = context.condition();
     this.policy = policy;
     this.context = context;
@@ -130,19 +131,17 @@ public final class VotingOwnership implements OwnershipProtocol {
 
   /** Applies changes of haresources. */
   private void syncBundles() {
-    if (candidacies.syncWithConfig(now, policy, phase())) {
-      checks.updateColocation(policy);
+    if (candidacies.syncWithConfig(now, policy.get(), phase())) {
+      checks.updateColocation(policy.get());
       dirtyGroups.markAll();
       reportHeldGroupsToFences();
     }
   }
 
   @Override
-  public void setPolicy(Policy changed) {
-    policy = changed;
-    electorate.setPolicy(changed);
-    fences.setPolicy(changed);
-    tiebreak.setPolicy(changed);
+  public void onPolicyChanged() {
+    electorate.onPolicyChanged();
+    fences.onPolicyChanged();
     syncBundles();
   }
 
@@ -251,7 +250,7 @@ public final class VotingOwnership implements OwnershipProtocol {
     switch (message.body()) {
       case Body.Status status ->
           heartbeatReader.applyOwnershipReport(
-              policy,
+              policy.get(),
               candidacies.bundles(),
               member,
               message.header().sequence(),
@@ -343,7 +342,7 @@ public final class VotingOwnership implements OwnershipProtocol {
     return CommandResult.runUnless(
         Moves.unknownScopeRefusal(scope),
         () ->
-            policy.nodes().size() <= 2
+            policy.get().nodes().size() <= 2
                 ? moves.requestTakeover(now, phase(), scope, groups)
                 : moves.requestTakeover(phase(), groups));
   }
@@ -466,7 +465,8 @@ public final class VotingOwnership implements OwnershipProtocol {
       dirtyGroups.markAll();
     }
     boolean evaluateAll =
-        dirtyGroups.beginFullEvaluationIfDue(now, inputsAffectingAllGroups(), policy.timing());
+        dirtyGroups.beginFullEvaluationIfDue(
+            now, inputsAffectingAllGroups(), policy.get().timing());
     Set<GroupName> groups = new LinkedHashSet<>(dirtyGroups.takeMarked());
     if (evaluateAll) {
       groups.addAll(election.namesToVoteOn());
@@ -513,7 +513,7 @@ public final class VotingOwnership implements OwnershipProtocol {
   /** Whether this node takes groups, given a majority. */
   private boolean isWillingToOwnGroups() {
     return phase().isStable()
-        && !policy.quorum().isWitness(policy.self())
+        && !policy.get().quorum().isWitness(policy.get().self())
         && selfFence.unarmedReason().isEmpty();
   }
 
@@ -522,7 +522,7 @@ public final class VotingOwnership implements OwnershipProtocol {
         now,
         phase(),
         mayStart
-            .and(resourceSets.linkedGroupStartFilter(now, policy.moves()))
+            .and(resourceSets.linkedGroupStartFilter(now, policy.get().moves()))
             .and(group -> !checks.delaysStartOf(group)));
   }
 
@@ -563,7 +563,7 @@ public final class VotingOwnership implements OwnershipProtocol {
 
   private void logQuorumChange() {
     boolean quorate = electorate.hasQuorum(now);
-    if (phase().joined() && quorate != wasQuorate && policy.nodes().size() > 2) {
+    if (phase().joined() && quorate != wasQuorate && policy.get().nodes().size() > 2) {
       String votes = electorate.majority().describeQuorum(now);
       outbox.logDecision(
           quorate ? INFO : ERROR,
@@ -600,7 +600,7 @@ public final class VotingOwnership implements OwnershipProtocol {
     long peers = electorate.peers().size();
     return Durations.shorter(
         Durations.multiply(BATCH_DELAY, peers * (peers - 1)),
-        Durations.divide(policy.timing().keepalive(), 2));
+        Durations.divide(policy.get().timing().keepalive(), 2));
   }
 
   @Override
@@ -675,7 +675,7 @@ public final class VotingOwnership implements OwnershipProtocol {
 
   @Override
   public Optional<Status.Quorate> quorum() {
-    return policy.nodes().size() > 2
+    return policy.get().nodes().size() > 2
         ? Optional.of(
             new Status.Quorate(
                 electorate.hasQuorum(now), electorate.majority().describeQuorum(now)))
@@ -709,17 +709,17 @@ public final class VotingOwnership implements OwnershipProtocol {
 
   @Override
   public CleanStops cleanStops() {
-    return new CleanStops(policy, table);
+    return new CleanStops(policy.get(), table);
   }
 
   @Override
   public RestartRules restartRules() {
-    return new RestartRules(policy, table, fences, context);
+    return new RestartRules(policy.get(), table, fences, context);
   }
 
   @Override
   public Optional<OwnershipState> ownershipState() {
-    return Optional.of(new OwnershipState(this, policy, table, context));
+    return Optional.of(new OwnershipState(this, policy.get(), table, context));
   }
 
   public ResourceSets resourceSets() {

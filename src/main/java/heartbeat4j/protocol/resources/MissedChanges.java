@@ -11,7 +11,7 @@ import heartbeat4j.protocol.model.message.Body;
 import heartbeat4j.protocol.model.message.ChangeReport;
 import heartbeat4j.protocol.model.message.ChangeSummary;
 import heartbeat4j.protocol.model.message.Message;
-import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.policy.CurrentPolicy;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.resource.Resource;
@@ -78,6 +78,7 @@ public final class MissedChanges {
     }
   }
 
+  private final CurrentPolicy policy;
   private final NodeName self;
   private final List<Peer> peers;
   private final ResourceTable resources;
@@ -93,7 +94,6 @@ public final class MissedChanges {
   /** The redefined groups that run here. They stay, and are barred once they have been given up. */
   private final SortedSet<GroupName> running = new TreeSet<>();
 
-  private Policy policy;
   private Optional<LoadedChange> loaded = Optional.empty();
   private Optional<NewerChange> newer = Optional.empty();
   private Optional<ChangeSummary> ownSummary = Optional.empty();
@@ -101,8 +101,9 @@ public final class MissedChanges {
   private Moment rolloutEnd = Moment.LONG_AGO;
   private OutdatedNodes outdated = OutdatedNodes.NONE;
 
-  public MissedChanges(Policy policy, List<Peer> peers, ResourceTable resources, Outbox outbox) {
-    this.self = policy.self();
+  public MissedChanges(
+      CurrentPolicy policy, List<Peer> peers, ResourceTable resources, Outbox outbox) {
+    this.self = policy.get().self();
     this.policy = policy;
     this.peers = peers;
     this.resources = resources;
@@ -113,12 +114,11 @@ public final class MissedChanges {
   public void restore(Optional<NewerChange> stored) {
     newer = stored;
     stored
-        .filter(it -> !it.caughtUp() && policy.nodes().contains(it.peer()))
+        .filter(it -> !it.caughtUp() && policy.get().nodes().contains(it.peer()))
         .ifPresent(it -> summaries.put(it.peer(), it.summary()));
   }
 
-  public void setPolicy(Policy changed) {
-    policy = changed;
+  public void onPolicyChanged() {
     lines.clear();
   }
 
@@ -301,7 +301,7 @@ public final class MissedChanges {
 
   private List<LineChecksums> lineChecksums() {
     if (lines.isEmpty()) {
-      policy.groups().forEach(it -> lines.add(LineChecksums.of(it)));
+      policy.get().groups().forEach(it -> lines.add(LineChecksums.of(it)));
     }
     return lines;
   }
@@ -327,7 +327,7 @@ public final class MissedChanges {
   }
 
   private boolean mayAnyMemberLack(String id) {
-    return policy.peers().stream()
+    return policy.get().peers().stream()
         .map(heartbeats::get)
         .anyMatch(it -> it == null || (it.comparesFiles() && !it.id().equals(Optional.of(id))));
   }

@@ -1,8 +1,8 @@
 package heartbeat4j.protocol.resources;
 
 import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.policy.CurrentPolicy;
 import heartbeat4j.protocol.model.policy.Monitor;
-import heartbeat4j.protocol.model.policy.Policy;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.resource.Resource;
@@ -33,6 +33,7 @@ import java.util.stream.Stream;
 final class Regrouping {
   private static final String REASSIGNED = "haresources now assigns the group to another node";
 
+  private final CurrentPolicy policy;
   private final Map<GroupName, GroupRunner> runners;
   private final ResourceExclusion exclusion;
   private final ConfigConsistency consistency;
@@ -64,7 +65,6 @@ final class Regrouping {
   private final Set<GroupName> unconfirmed = new TreeSet<>();
 
   private Map<GroupName, Resource> firstDisabled = new TreeMap<>();
-  private Policy policy;
   private boolean unfinished;
   private boolean reassignmentPending;
 
@@ -74,7 +74,7 @@ final class Regrouping {
   private long revision;
 
   Regrouping(
-      Policy policy,
+      CurrentPolicy policy,
       Map<GroupName, GroupRunner> runners,
       ResourceExclusion exclusion,
       ResourceRecords records) {
@@ -85,13 +85,12 @@ final class Regrouping {
     this.records = records;
   }
 
-  void setPolicy(Policy changed) {
-    policy = changed;
+  void onPolicyChanged() {
     revision++;
     lines.clear();
-    changed.groups().forEach(group -> lines.put(group.name(), group));
+    policy.get().groups().forEach(group -> lines.put(group.name(), group));
     monitors.clear();
-    for (Monitor monitor : changed.health().monitors()) {
+    for (Monitor monitor : policy.get().health().monitors()) {
       monitors.computeIfAbsent(monitor.group(), _ -> new ArrayList<>()).add(monitor);
     }
     regroup();
@@ -259,7 +258,7 @@ final class Regrouping {
     barred.clear();
     reassignmentPending = false;
     unfinished = isInProgress();
-    for (Group group : policy.groups()) {
+    for (Group group : policy.get().groups()) {
       if (!moving.contains(group.name())) {
         applyLineToRunner(runners.get(group.name()), group);
       }
@@ -428,7 +427,7 @@ final class Regrouping {
     GroupRunner holder = to.mayHoldResources() ? to : from;
     NodeName preferred = lines.get(line).preferredNode();
     boolean reassigned =
-        !preferred.equals(holder.group().preferredNode()) && !preferred.equals(policy.self());
+        !preferred.equals(holder.group().preferredNode()) && !preferred.equals(policy.get().self());
     return reassigned
         || (to.state() == GroupState.STOPPED
             && !to.isWanted()
@@ -506,7 +505,9 @@ final class Regrouping {
         runner.mayHoldResources()
             ? !consistency.isHaresourcesAgreed()
             : consistency.anyPeerLacksChecksums();
-    return changes && awaitsPeers && (policy.nodes().size() <= 2 || runner.mayHoldResources());
+    return changes
+        && awaitsPeers
+        && (policy.get().nodes().size() <= 2 || runner.mayHoldResources());
   }
 
   private Optional<String> startObstacle(GroupName group, Resource resource) {

@@ -5,8 +5,8 @@ import static heartbeat4j.protocol.model.Invariants.check;
 import heartbeat4j.protocol.model.CommandResult;
 import heartbeat4j.protocol.model.Holdings;
 import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.policy.CurrentPolicy;
 import heartbeat4j.protocol.model.policy.Monitor;
-import heartbeat4j.protocol.model.policy.Policy;
 import heartbeat4j.protocol.model.resource.BuiltInAddresses;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupName;
@@ -36,6 +36,7 @@ import java.util.function.Predicate;
 /** The runners of all resource groups on this node, addressable by name or by resource set. */
 public final class ResourceTable implements LocalResources {
   private final Map<GroupName, GroupRunner> runners = new LinkedHashMap<>();
+  private final CurrentPolicy policy;
   private final Regrouping regrouping;
   private final TreeSet<GroupName> removedGroups = new TreeSet<>();
   private final TreeSet<GroupName> onHold = new TreeSet<>();
@@ -45,7 +46,6 @@ public final class ResourceTable implements LocalResources {
   private final SharedRestarts sharedRestarts = new SharedRestarts(runners);
   private final StrayChecks strayChecks;
   private final ResourceRecords records;
-  private Policy policy;
   private Predicate<GroupName> isolatedGroups = _ -> false;
   private BuiltInAddresses builtIn = BuiltInAddresses.NONE;
   private long lastJob;
@@ -59,21 +59,21 @@ public final class ResourceTable implements LocalResources {
    * @param leftRunning those groups and their resources, according to their markers
    */
   public ResourceTable(
-      Policy policy, List<Group> leftRunning, ResourceExclusion exclusion, Outbox outbox) {
+      CurrentPolicy policy, List<Group> leftRunning, ResourceExclusion exclusion, Outbox outbox) {
     this.policy = policy;
     this.outbox = outbox;
-    this.records = new ResourceRecords(policy.limits(), outbox);
+    this.records = new ResourceRecords(policy.get().limits(), outbox);
     this.shared = new SharedResources(runners, records, sharedRestarts, outbox);
     this.strayChecks = new StrayChecks(outbox, shared::submitScript);
     this.regrouping = new Regrouping(policy, runners, exclusion, records);
     for (Group group : leftRunning) {
       addRunner(group, /* leftRunning= */ true);
       // A reload may have put it there. Ownership reports are relayed only with fencing.
-      if (policy.quorum().selfFence()) {
+      if (policy.get().quorum().selfFence()) {
         regrouping.markOwnershipUnconfirmed(group.name());
       }
     }
-    setPolicy(policy);
+    onPolicyChanged();
   }
 
   private void addRunner(Group group, boolean leftRunning) {
@@ -104,16 +104,15 @@ public final class ResourceTable implements LocalResources {
   }
 
   /** Applies a reload: removed groups are stopped, and new groups are probed. */
-  public void setPolicy(Policy changed) {
-    policy = changed;
+  public void onPolicyChanged() {
     removedGroups.addAll(runners.keySet());
-    changed.groups().forEach(group -> removedGroups.remove(group.name()));
-    changed.groups().stream()
+    policy.get().groups().forEach(group -> removedGroups.remove(group.name()));
+    policy.get().groups().stream()
         .filter(group -> !runners.containsKey(group.name()))
         .forEach(group -> addRunner(group, /* leftRunning= */ false));
-    records.setLines(changed.groups(), changed.limits());
-    regrouping.setPolicy(changed);
-    strayChecks.setPolicy(changed);
+    records.setLines(policy.get().groups(), policy.get().limits());
+    regrouping.onPolicyChanged();
+    strayChecks.updateTargets(policy.get());
   }
 
   /** Runs each of these lines only up to that resource. Call before {@link #setTargetStates}. */
@@ -138,7 +137,7 @@ public final class ResourceTable implements LocalResources {
 
   /** The lines of haresources; a group whose reassignment is pending keeps its old nodes. */
   public List<Group> effectiveGroups() {
-    return policy.groups().stream()
+    return policy.get().groups().stream()
         .map(it -> new Group(it.name(), runners.get(it.name()).group().order(), it.resources()))
         .toList();
   }
@@ -165,7 +164,7 @@ public final class ResourceTable implements LocalResources {
 
   @Override
   public List<Resource> wantedResources() {
-    return policy.groups().stream()
+    return policy.get().groups().stream()
         .filter(group -> runners.get(group.name()).isWanted())
         .flatMap(group -> group.resources().stream())
         .toList();
@@ -178,7 +177,7 @@ public final class ResourceTable implements LocalResources {
   }
 
   private boolean isLocal(GroupRunner runner) {
-    return runner.group().preferredNode().equals(policy.self());
+    return runner.group().preferredNode().equals(policy.get().self());
   }
 
   private boolean isInResourceSets(GroupRunner runner, Holdings scope) {
@@ -343,7 +342,7 @@ public final class ResourceTable implements LocalResources {
     findRunner(name).ifPresent(runner -> runner.abortRunningScript(reason));
     for (GroupName removed : removedGroups) {
       GroupRunner runner = runners.get(removed);
-      if (policy.groups().stream()
+      if (policy.get().groups().stream()
           .anyMatch(line -> line.name().equals(name) && changesOwnerWith(runner, line))) {
         runner.abortRunningScript(reason);
       }
@@ -353,7 +352,8 @@ public final class ResourceTable implements LocalResources {
   /** Whether a group that a reload has renamed or removed changes owner with that line. */
   private boolean changesOwnerWith(GroupRunner removed, Group line) {
     Group group = removed.group();
-    return (policy.movesWholeResourceSets() && group.preferredNode().equals(line.preferredNode()))
+    return (policy.get().movesWholeResourceSets()
+            && group.preferredNode().equals(line.preferredNode()))
         || group.resources().stream().anyMatch(it -> GroupLine.contains(line, it));
   }
 
@@ -691,7 +691,9 @@ public final class ResourceTable implements LocalResources {
   public boolean hasStartedAllSinceAcquired(GroupName name) {
     return findRunner(name)
         .filter(GroupRunner::hasStartedAllSinceAcquired)
-        .filter(it -> !regrouping.isInProgress() || !interruptions(policy.groups()).isPendingIn(it))
+        .filter(
+            it ->
+                !regrouping.isInProgress() || !interruptions(policy.get().groups()).isPendingIn(it))
         .isPresent();
   }
 
@@ -701,7 +703,7 @@ public final class ResourceTable implements LocalResources {
   }
 
   private Interruptions interruptions(List<Group> lines) {
-    return new Interruptions(runners.values(), regrouping, policy, lines);
+    return new Interruptions(runners.values(), regrouping, policy.get(), lines);
   }
 
   /** Whether the group is kept but may start nothing for now, because a peer may run it. */

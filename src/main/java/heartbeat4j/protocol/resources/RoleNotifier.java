@@ -1,6 +1,6 @@
 package heartbeat4j.protocol.resources;
 
-import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.policy.CurrentPolicy;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.status.Status.GroupState;
@@ -22,6 +22,7 @@ import java.util.function.Function;
  * {@link Reclaim} repeats the role MASTER.
  */
 public final class RoleNotifier {
+  private final CurrentPolicy policy;
   private final ResourceTable resources;
   private final Checks checks;
   private final Outbox outbox;
@@ -33,14 +34,13 @@ public final class RoleNotifier {
   /** The groups that the present configuration allows this node to own. */
   private final Set<GroupName> ownable = new LinkedHashSet<>();
 
-  private Policy policy;
-
   /** Creates a notifier that has reported no role yet. */
-  public RoleNotifier(Policy policy, ResourceTable resources, Checks checks, Outbox outbox) {
+  public RoleNotifier(CurrentPolicy policy, ResourceTable resources, Checks checks, Outbox outbox) {
     this.resources = resources;
     this.checks = checks;
     this.outbox = outbox;
-    setPolicy(policy);
+    this.policy = policy;
+    onPolicyChanged();
   }
 
   /** Continues from the previous generation of this process, so that every role is ended. */
@@ -62,15 +62,14 @@ public final class RoleNotifier {
     open.values().removeIf(Role.STOP::equals);
     involved.addAll(open.keySet());
     // A configured group gets an initial notification, even if its role is unchanged.
-    policy.groups().forEach(group -> open.remove(group.name()));
+    policy.get().groups().forEach(group -> open.remove(group.name()));
     notified.putAll(open);
   }
 
-  public void setPolicy(Policy changed) {
-    policy = changed;
+  public void onPolicyChanged() {
     ownable.clear();
-    changed.groups().stream()
-        .filter(group -> changed.allowedOwners(group).contains(changed.self()))
+    policy.get().groups().stream()
+        .filter(group -> policy.get().allowedOwners(group).contains(policy.get().self()))
         .forEach(group -> ownable.add(group.name()));
   }
 
@@ -81,7 +80,7 @@ public final class RoleNotifier {
    */
   public void notifyChanges(boolean exiting) {
     Function<GroupName, Optional<String>> unhealthyReasons = checks.unhealthyReasons();
-    for (Group group : policy.groups()) {
+    for (Group group : policy.get().groups()) {
       if (ownable.contains(group.name()) || resources.mayHoldResourcesOf(group.name())) {
         involved.add(group.name());
       }

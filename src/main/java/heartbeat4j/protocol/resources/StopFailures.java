@@ -4,7 +4,7 @@ import static heartbeat4j.protocol.model.Notice.Level.CRIT;
 import static heartbeat4j.protocol.model.Notice.Level.ERROR;
 
 import heartbeat4j.protocol.membership.Peer;
-import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.policy.CurrentPolicy;
 import heartbeat4j.protocol.model.policy.StopFailure;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.status.Status;
@@ -22,23 +22,19 @@ import java.util.TreeSet;
  * in any case: no peer takes it over until it has stopped or this machine is off.
  */
 public final class StopFailures {
+  private final CurrentPolicy policy;
   private final ResourceTable resources;
   private final Collection<Peer> peers;
   private final Outbox outbox;
-  private Policy policy;
   private final SortedSet<GroupName> blocked = new TreeSet<>();
   private final SortedSet<GroupName> stuck = new TreeSet<>();
 
   public StopFailures(
-      Policy policy, ResourceTable resources, Collection<Peer> peers, Outbox outbox) {
+      CurrentPolicy policy, ResourceTable resources, Collection<Peer> peers, Outbox outbox) {
     this.policy = policy;
     this.resources = resources;
     this.peers = peers;
     this.outbox = outbox;
-  }
-
-  public void setPolicy(Policy changed) {
-    policy = changed;
   }
 
   /** Acts on each group that has become blocked since the last call. */
@@ -76,7 +72,7 @@ public final class StopFailures {
   }
 
   private StopFailure configuredAction() {
-    return policy.fencing().stopFailure();
+    return policy.get().fencing().stopFailure();
   }
 
   /** Advertised in each heartbeat until the groups that failed to stop are released. */

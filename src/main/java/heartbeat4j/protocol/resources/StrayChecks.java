@@ -109,7 +109,7 @@ final class StrayChecks {
     this.calls = calls;
   }
 
-  void setPolicy(Policy policy) {
+  void updateTargets(Policy policy) {
     targets.clear();
     if (!policy.quorum().isWitness(policy.self())) {
       addTargets(policy);

@@ -46,13 +46,19 @@ class FencesTest {
   private boolean mayHold = true;
   private final Fences fences =
       new Fences(
-          policy(DEVICE),
+          fixture.policy,
           fixture.voting,
           _ -> 1,
           fixture.stallDetector.localHealth(),
           fixture.transmitter,
           outbox,
           START);
+
+  private void reloadWith(Optional<FenceDevice> device) {
+    Policy changed = policy(device);
+    fixture.policy.replace(changed, changed.moves());
+    fences.onPolicyChanged();
+  }
 
   private static Policy policy(Optional<FenceDevice> device) {
     return Fixture.policy(
@@ -75,7 +81,7 @@ class FencesTest {
 
   private void configureFenceDelay() {
     fences.onDeadtimeAdvertised(fixture.now, seconds(5));
-    fences.setPolicy(policy(Optional.of(new FenceDevice("null", seconds(60), seconds(5)))));
+    reloadWith(Optional.of(new FenceDevice("null", seconds(60), seconds(5))));
   }
 
   private void receiveHeartbeat() {
@@ -133,7 +139,7 @@ class FencesTest {
 
   @Test
   void missingDeviceIsLoggedAndDoesNotBlockTheTakeover() {
-    fences.setPolicy(policy(Optional.empty()));
+    reloadWith(Optional.empty());
 
     killPeer();
 
@@ -213,7 +219,7 @@ class FencesTest {
     killPeer();
     evaluate();
 
-    fences.setPolicy(policy(Optional.empty()));
+    reloadWith(Optional.empty());
     fences.evaluate(fixture.now, false);
 
     assertEquals(List.of(report("n_stnth")), sentBodies(outbox.drainActions()));

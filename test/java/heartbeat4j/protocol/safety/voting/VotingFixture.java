@@ -24,6 +24,7 @@ import heartbeat4j.protocol.model.message.HealthReport;
 import heartbeat4j.protocol.model.message.Message;
 import heartbeat4j.protocol.model.message.OwnershipReport;
 import heartbeat4j.protocol.model.message.OwnershipReport.Stance;
+import heartbeat4j.protocol.model.policy.CurrentPolicy;
 import heartbeat4j.protocol.model.policy.Policy;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.step.Outbox;
@@ -46,6 +47,7 @@ import java.util.TreeMap;
 
 /** The components of alice's ownership protocol. The test supplies the reports of her peers. */
 public final class VotingFixture {
+  public final CurrentPolicy policy;
   public final Outbox outbox = new Outbox();
   public final StallDetector stallDetector = new StallDetector(START);
   public final Map<GroupName, Candidacy> candidacies = new LinkedHashMap<>();
@@ -60,7 +62,8 @@ public final class VotingFixture {
   private final ConfigConsistency consistency;
   private long sequence;
 
-  public VotingFixture(Policy policy) {
+  public VotingFixture(Policy configured) {
+    policy = new CurrentPolicy(configured);
     transmitter = new Transmitter(policy, OUR_UUID, OUR_GENERATION, outbox);
     membership = new Membership(policy, transmitter, outbox, now, Duration.ZERO, new TreeMap<>());
     consistency = new ConfigConsistency(policy, membership.peers());
@@ -98,7 +101,7 @@ public final class VotingFixture {
     electorate = voting.electorate();
     electorate.updateLocalView(true, HealthPenalty.NONE);
     voter = new Voter(electorate, now);
-    table.candidacies().syncWithConfig(now, policy, new Phase.Init());
+    table.candidacies().syncWithConfig(now, configured, new Phase.Init());
     candidacies.putAll(table.candidacies().byName());
   }
 

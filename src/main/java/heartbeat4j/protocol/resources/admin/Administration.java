@@ -12,7 +12,7 @@ import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.SettingHistory;
 import heartbeat4j.protocol.model.message.AdminReport;
-import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.policy.CurrentPolicy;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.resource.Resource;
@@ -63,12 +63,12 @@ public final class Administration {
       List<String> unprobedOthers,
       SortedSet<String> unprobedAnywhere) {}
 
+  private final CurrentPolicy policy;
   private final ResourceTable resources;
   private final List<Peer> peers;
   private final Outbox outbox;
   private final SettingStore store = new SettingStore();
   private final Maintenance maintenance;
-  private Policy policy;
   private SettingScopes scopes;
 
   /** The resources of haresources when it was last compared with the disabled groups. */
@@ -87,12 +87,13 @@ public final class Administration {
   private boolean reloaded;
   private boolean unsent;
 
-  public Administration(Policy policy, List<Peer> peers, ResourceTable resources, Outbox outbox) {
+  public Administration(
+      CurrentPolicy policy, List<Peer> peers, ResourceTable resources, Outbox outbox) {
     this.policy = policy;
     this.peers = peers;
     this.resources = resources;
     this.outbox = outbox;
-    this.scopes = new SettingScopes(new GroupTargets(policy.groups()), store);
+    this.scopes = new SettingScopes(new GroupTargets(policy.get().groups()), store);
     this.maintenance = new Maintenance(scopes, resources);
   }
 
@@ -105,6 +106,7 @@ public final class Administration {
       // Release 4.1.0 does not record whose commands its settings have overridden.
       long newest = store.history().highestVersion();
       policy
+          .get()
           .nodes()
           .forEach(it -> store.mergeHistory(SettingHistory.NONE.withSeenVersion(it, newest)));
     }
@@ -114,9 +116,8 @@ public final class Administration {
         .forEach(it -> maintenance.switchOn(targetId(it)));
   }
 
-  public void setPolicy(Moment now, Policy changed) {
-    policy = changed;
-    scopes = new SettingScopes(new GroupTargets(changed.groups()), store);
+  public void onPolicyChanged(Moment now) {
+    scopes = new SettingScopes(new GroupTargets(policy.get().groups()), store);
     maintenance.setScopes(scopes);
     reloaded = true;
     addNewResourcesToSettings(now);
@@ -138,7 +139,7 @@ public final class Administration {
   /** Applies a command given on this node, and gives it the next version. */
   void applyLocalSetting(Moment now, AdminSetting command) {
     mergeSetting(
-        now, command.withVersionAndIssuer(store.nextVersion(command.setAt()), policy.self()));
+        now, command.withVersionAndIssuer(store.nextVersion(command.setAt()), policy.get().self()));
   }
 
   /** The resources of the setting with that key, while it is on or its probes are missing. */
@@ -276,7 +277,7 @@ public final class Administration {
           peers.stream().anyMatch(it -> reportsUnprobedTargets(it) && !facts.apply(it).absent())
               ? peers.stream().filter(it -> facts.apply(it).runsOnlyOwnedGroups()).toList()
               : List.of();
-      awaitedNodes = maintenance.nodesYetToProbe(policy.self(), reports);
+      awaitedNodes = maintenance.nodesYetToProbe(policy.get().self(), reports);
       updateRestrictionsAndPersist(now, maintenance.unprobedTargets(reports));
     }
     return restrictions;
@@ -309,7 +310,7 @@ public final class Administration {
   }
 
   private List<PeerReport> peerReports(Moment now, Function<Peer, PeerFacts> facts) {
-    Duration oneWayTimeout = policy.timing().keepaliveIntervals(Peer.RECONNECT_BEATS);
+    Duration oneWayTimeout = policy.get().timing().keepaliveIntervals(Peer.RECONNECT_BEATS);
     List<PeerReport> reports = new ArrayList<>();
     for (Peer peer : peers) {
       PeerFacts known = facts.apply(peer);
@@ -504,7 +505,7 @@ public final class Administration {
         .groupsInTransition()
         .forEach(
             (group, state) ->
-                transitions.add(new AdminStatus.Transition(group, policy.self(), state)));
+                transitions.add(new AdminStatus.Transition(group, policy.get().self(), state)));
     boolean complete = true;
     for (Peer peer : peers) {
       if (peer.isAlive() && !peer.isShuttingDown() && peer.adminReport().isPresent()) {

@@ -12,8 +12,8 @@ import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.message.FencingState;
 import heartbeat4j.protocol.model.message.OwnershipReport;
+import heartbeat4j.protocol.model.policy.CurrentPolicy;
 import heartbeat4j.protocol.model.policy.FenceDevice;
-import heartbeat4j.protocol.model.policy.Policy;
 import heartbeat4j.protocol.model.policy.ProtectionLevel;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.status.MemberObstacle;
@@ -51,6 +51,7 @@ import java.util.stream.Stream;
  * goes first.
  */
 public final class Fences {
+  private final CurrentPolicy policy;
   private final Voting voting;
   private final Electorate electorate;
   private final ToIntFunction<PeerOwnershipState> groupsHeldBy;
@@ -65,7 +66,6 @@ public final class Fences {
   /** Updated together with {@link #heldGroups}: this node owns every group. */
   private boolean ownsAll;
 
-  private Policy policy;
   private Moment stallFreeSince = Moment.NEVER;
   private long attempts;
 
@@ -76,7 +76,7 @@ public final class Fences {
   private boolean reportingStopped;
 
   public Fences(
-      Policy policy,
+      CurrentPolicy policy,
       Voting voting,
       ToIntFunction<PeerOwnershipState> groupsHeldBy,
       LocalHealth health,
@@ -85,7 +85,7 @@ public final class Fences {
       Moment now) {
     this.voting = voting;
     this.electorate = voting.electorate();
-    boolean first = policy.nodes().getFirst().equals(policy.self());
+    boolean first = policy.get().nodes().getFirst().equals(policy.get().self());
     this.pairDelay = electorate.onlyPeer().map(_ -> new FenceDelay(first, health, now));
     this.policy = policy;
     this.groupsHeldBy = groupsHeldBy;
@@ -106,9 +106,8 @@ public final class Fences {
     }
   }
 
-  public void setPolicy(Policy changed) {
-    policy = changed;
-    if (changed.fenceDevice().isEmpty()) {
+  public void onPolicyChanged() {
+    if (policy.get().fenceDevice().isEmpty()) {
       // Removing the device means that the operator wants to continue without fencing.
       fences.values().stream()
           .filter(it -> it.isPending() && !reportingStopped)
@@ -125,7 +124,7 @@ public final class Fences {
     }
     if (member.hasShutDown() || isKnownToRunNothing(member)) {
       FenceLog.broadcastResult(transmitter, outbox, member.name(), "unneeded");
-    } else if (policy.fenceDevice().isEmpty()) {
+    } else if (policy.get().fenceDevice().isEmpty()) {
       FenceLog.reportMissingFenceDevice(transmitter, outbox, member.name());
     }
   }
@@ -197,7 +196,7 @@ public final class Fences {
               && !voting.adminRules().defersFencing()
               && member.peer().awaitReason().isEmpty()
               && (mustFenceLocally(member)
-                  ? mayFence(now, policy.self())
+                  ? mayFence(now, policy.get().self())
                   : designatedFencer(now, member).equals(thisNode()));
       advanceFence(now, member, responsible);
       if (pairDelay.isEmpty() && (fenceable || member.peer().fencingState().hasDevice())) {
@@ -220,7 +219,7 @@ public final class Fences {
 
   /** The first node in ha.cf that is ready and has quorum and a fence device. */
   private Optional<NodeName> designatedFencer(Moment now, PeerOwnershipState victim) {
-    return policy.nodes().stream()
+    return policy.get().nodes().stream()
         .filter(node -> !node.equals(victim.name()) && mayFence(now, node))
         // A node that does not receive the victim's request does not act on it.
         .filter(
@@ -237,10 +236,10 @@ public final class Fences {
     if (!electorate.memberChange().mayFence(node)) {
       return false;
     }
-    if (node.equals(policy.self())) {
+    if (node.equals(policy.get().self())) {
       return electorate.isWillingToOwnGroups()
           && electorate.hasQuorum(now)
-          && policy.fenceDevice().isPresent();
+          && policy.get().fenceDevice().isPresent();
     }
     PeerOwnershipState member = electorate.findPeer(node).orElseThrow();
     return member.isReadyToOwnGroups()
@@ -263,8 +262,8 @@ public final class Fences {
    * relied on more protection.
    */
   private boolean isFenceable(PeerOwnershipState member) {
-    return (!policy.quorum().isWitness(member.name()) || isUnaccounted(member))
-        && (policy.fenceDevice().isPresent()
+    return (!policy.get().quorum().isWitness(member.name()) || isUnaccounted(member))
+        && (policy.get().fenceDevice().isPresent()
             || missingProtection(member).isPresent()
             || electorate.anyPeerMatches(
                 each ->
@@ -283,7 +282,7 @@ public final class Fences {
     return electorate
         .memberChange()
         .strongerProtectionOf(member.name())
-        .filter(_ -> !policy.quorum().isWitness(policy.self()))
+        .filter(_ -> !policy.get().quorum().isWitness(policy.get().self()))
         .filter(
             it ->
                 it != ProtectionLevel.SELF_FENCE || PeerWatchdogs.isSilentWithoutWatchdog(member));
@@ -303,11 +302,11 @@ public final class Fences {
   private boolean mustFenceLocally(PeerOwnershipState member) {
     return electorate.reliesOnFencing()
         && !(member.peer().hasBeenSeen() && member.postdatesThisGeneration())
-        && !policy.quorum().isWitness(policy.self());
+        && !policy.get().quorum().isWitness(policy.get().self());
   }
 
   private Optional<NodeName> thisNode() {
-    return Optional.of(policy.self());
+    return Optional.of(policy.get().self());
   }
 
   /** Accepts a peer's report that the node is off, for that generation and earlier ones. */
@@ -334,7 +333,7 @@ public final class Fences {
       // A node that this generation has never seen may have shut down long ago.
       if (member.peer().hasBeenSeen()
           && !member.peer().hasShutDownCleanly()
-          && (isFenceable(member) || policy.quorum().selfFence())) {
+          && (isFenceable(member) || policy.get().quorum().selfFence())) {
         outbox.recordStateChange(
             new StateChange.FenceConfirmed(member.name(), /* byOperator= */ false));
       }
@@ -380,7 +379,7 @@ public final class Fences {
   }
 
   private boolean hasFenceDelay() {
-    return policy.fenceDevice().filter(device -> device.delay().isPositive()).isPresent();
+    return policy.get().fenceDevice().filter(device -> device.delay().isPositive()).isPresent();
   }
 
   /** Whether the peer was fenced or has shut down, and no newer generation is known. */
@@ -426,11 +425,11 @@ public final class Fences {
       fence.cancel();
       pending = false;
     }
-    if (pending && !mayBeIsolated && policy.fenceDevice().isPresent()) {
+    if (pending && !mayBeIsolated && policy.get().fenceDevice().isPresent()) {
       if (!fence.isRunning()) {
         fencedGenerations.put(member.name(), newestGeneration(member));
       }
-      fence.startIfDue(now, silenceConclusiveAt(member), policy.fenceDevice().get());
+      fence.startIfDue(now, silenceConclusiveAt(member), policy.get().fenceDevice().get());
     }
   }
 
@@ -440,7 +439,7 @@ public final class Fences {
   }
 
   private void scheduleFence(Moment now, PeerOwnershipState member, Fence fence) {
-    FenceDevice device = policy.fenceDevice().orElseThrow();
+    FenceDevice device = policy.get().fenceDevice().orElseThrow();
     if (!member.peer().isDead() && !member.requestsFencing()) {
       FenceLog.logFencing(outbox, device, member.name(), "", FenceLog.REASON_ISOLATED);
       fence.requestByVictim(now, FenceLog.REASON_ISOLATED);
@@ -536,7 +535,7 @@ public final class Fences {
 
   /** Fences a node at an operator's request, even if it is alive. */
   public CommandResult requestByOperator(Moment now, NodeName node) {
-    Optional<String> refusal = FenceLog.manualFenceRefusal(policy, node);
+    Optional<String> refusal = FenceLog.manualFenceRefusal(policy.get(), node);
     if (refusal.isPresent()) {
       return CommandResult.refused(refusal.get());
     }
@@ -585,7 +584,7 @@ public final class Fences {
   public Optional<NodeName> opponentInFenceRace() {
     return electorate
         .onlyPeer()
-        .filter(it -> policy.fenceDevice().isPresent() && !it.usesLegacyProtocol())
+        .filter(it -> policy.get().fenceDevice().isPresent() && !it.usesLegacyProtocol())
         .filter(it -> it.awaitsFence() && awaitReasonOf(it).isEmpty())
         .map(PeerOwnershipState::name);
   }
@@ -697,6 +696,7 @@ public final class Fences {
       Optional<Fence> fence = Optional.ofNullable(fences.get(member.name()));
       if (fence.filter(Fence::isPending).isPresent()) {
         policy
+            .get()
             .fenceDevice()
             .flatMap(device -> fence.get().pendingStatus(now, device))
             .ifPresent(views::add);

@@ -10,7 +10,7 @@ import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.message.OwnershipReport.Stance;
 import heartbeat4j.protocol.model.message.SelfFenceState;
-import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.policy.CurrentPolicy;
 import heartbeat4j.protocol.model.policy.WatchdogTiming;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.step.Action;
@@ -55,12 +55,12 @@ public final class SelfFence implements WatchdogGuard {
    */
   private record Advertised(WatchdogTiming timing, boolean enabled, Moment since) {}
 
+  private final CurrentPolicy policy;
   private final ResourceTable resources;
   private final Outbox outbox;
   private final HeldGroups heldGroups;
   private final PeerWatchdogs peerWatchdogs;
   private final FeedProgress feeds = new FeedProgress();
-  private Policy policy;
 
   /** Set by the directive; cleared once the voters know that it was removed. */
   private boolean active;
@@ -91,7 +91,7 @@ public final class SelfFence implements WatchdogGuard {
   /** Set for good when this class requests a reboot, so that it does so only once. */
   private boolean rebooting;
 
-  public SelfFence(Moment now, Policy policy, ResourceTable resources, Outbox outbox) {
+  public SelfFence(Moment now, CurrentPolicy policy, ResourceTable resources, Outbox outbox) {
     this.policy = policy;
     this.resources = resources;
     this.outbox = outbox;
@@ -115,8 +115,7 @@ public final class SelfFence implements WatchdogGuard {
     }
   }
 
-  public void setPolicy(Policy changed) {
-    policy = changed;
+  public void onPolicyChanged() {
     if (isEnabled() && !active) {
       active = true;
       arming = true;
@@ -125,7 +124,8 @@ public final class SelfFence implements WatchdogGuard {
   }
 
   private boolean isEnabled() {
-    return policy.quorum().selfFence() && !policy.quorum().isWitness(policy.self());
+    return policy.get().quorum().selfFence()
+        && !policy.get().quorum().isWitness(policy.get().self());
   }
 
   // ---- the device ----
@@ -214,11 +214,11 @@ public final class SelfFence implements WatchdogGuard {
         feedIfPermitted(now);
       }
     }
-    peerWatchdogs.updateStoredTakeoverWait(now, policy, electorate, advertisedTakeoverWait());
+    peerWatchdogs.updateStoredTakeoverWait(now, policy.get(), electorate, advertisedTakeoverWait());
   }
 
   private WatchdogTiming wantedTiming() {
-    WatchdogTiming timing = WatchdogTiming.of(policy.timing());
+    WatchdogTiming timing = WatchdogTiming.of(policy.get().timing());
     return heldGroups.holdsAny()
         ? timing.withTimeoutAtLeast(timing.timeoutSeconds() + restartSeconds)
         : timing;
@@ -333,7 +333,7 @@ public final class SelfFence implements WatchdogGuard {
 
   /** The time within which the device needs a feed, without the extension for a restart. */
   private Duration feedTimeout() {
-    int configuredSeconds = WatchdogTiming.of(policy.timing()).timeoutSeconds();
+    int configuredSeconds = WatchdogTiming.of(policy.get().timing()).timeoutSeconds();
     int seconds =
         deviceTimeoutSeconds > 0
             ? Math.min(deviceTimeoutSeconds, configuredSeconds)
@@ -429,7 +429,7 @@ public final class SelfFence implements WatchdogGuard {
   // ---- what peers and the next daemon learn ----
 
   public SelfFenceState state() {
-    if (!policy.quorum().selfFence() || arming) {
+    if (!policy.get().quorum().selfFence() || arming) {
       return SelfFenceState.OFF;
     }
     return isEnabled() && fault.isEmpty() ? SelfFenceState.ARMED : SelfFenceState.UNARMED;
@@ -454,7 +454,7 @@ public final class SelfFence implements WatchdogGuard {
 
   @Override
   public Duration initialTakeoverWait(NodeName peer) {
-    return peerWatchdogs.initialTakeoverWait(policy, peer);
+    return peerWatchdogs.initialTakeoverWait(policy.get(), peer);
   }
 
   /** The value of the last {@link Action.StoreTakeoverWait}. */

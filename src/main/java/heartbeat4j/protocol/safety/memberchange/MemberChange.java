@@ -15,8 +15,8 @@ import heartbeat4j.protocol.model.message.MemberReport;
 import heartbeat4j.protocol.model.message.MemberReport.Stage;
 import heartbeat4j.protocol.model.message.Message;
 import heartbeat4j.protocol.model.message.OwnershipReport.Echo;
+import heartbeat4j.protocol.model.policy.CurrentPolicy;
 import heartbeat4j.protocol.model.policy.MemberList;
-import heartbeat4j.protocol.model.policy.Policy;
 import heartbeat4j.protocol.model.policy.ProtectionLevel;
 import heartbeat4j.protocol.model.status.MemberObstacle;
 import heartbeat4j.protocol.model.step.MemberState;
@@ -50,11 +50,11 @@ import java.util.function.Predicate;
  * The rule names M1 to M7 are those of the manual's protocol page.
  */
 public final class MemberChange {
+  private final CurrentPolicy policy;
   private final MemberLedger ledger;
   private final MemberView view;
   private final Transmitter transmitter;
   private final Outbox outbox;
-  private Policy policy;
   private Moment now;
 
   /** The first heartbeat that carries the present settings. */
@@ -72,12 +72,12 @@ public final class MemberChange {
   /** Set by {@link #acceptByOperator}; cleared when the change completes or ha.cf is reloaded. */
   private boolean acceptedByOperator;
 
-  public MemberChange(Moment now, Policy policy, Transmitter transmitter, Outbox outbox) {
+  public MemberChange(Moment now, CurrentPolicy policy, Transmitter transmitter, Outbox outbox) {
     this.now = now;
     this.policy = policy;
     this.transmitter = transmitter;
     this.outbox = outbox;
-    this.ledger = new MemberLedger(policy);
+    this.ledger = new MemberLedger(policy.get());
     this.view = new MemberView(now, policy, ledger, transmitter);
     this.report = MemberReport.settled(ledger.configuredList());
   }
@@ -85,16 +85,15 @@ public final class MemberChange {
   /** Restores what a previous daemon or generation has stored; call before the first step. */
   public void restore(MemberState state) {
     ledger.restore(state);
-    ledger.setPolicy(policy);
+    ledger.applyPolicy(policy.get());
     report = buildReport();
   }
 
-  public void setPolicy(Policy changed) {
-    policy = changed;
+  public void onPolicyChanged() {
     changeSequence = transmitter.lastSentSequence() + 1;
     acceptedByOperator = false;
-    ledger.setPolicy(changed);
-    view.setPolicy(changed);
+    ledger.applyPolicy(policy.get());
+    view.onSettingsChanged();
   }
 
   /** Reads any authentic message, whether or not ha.cf lists its sender. */
@@ -141,7 +140,8 @@ public final class MemberChange {
             || (ledger.isChanging() && local != LocalState.IN_TRANSITION && isAgreed());
     // An idle node completes the change at once, but may still own groups that are stopped.
     evictsGroups =
-        (agreed || !ledger.isChanging()) && !ledger.configuredList().mayOwnGroups(policy.self());
+        (agreed || !ledger.isChanging())
+            && !ledger.configuredList().mayOwnGroups(policy.get().self());
     if (agreed && (!evictsGroups || local == LocalState.IDLE)) {
       complete();
     }
@@ -245,11 +245,11 @@ public final class MemberChange {
   }
 
   private boolean isWithinHoldTime(Moment sentAt) {
-    return !now.hasReached(sentAt.plus(policy.voteHoldTime()));
+    return !now.hasReached(sentAt.plus(policy.get().voteHoldTime()));
   }
 
   private boolean hasSameSettings(NodeName node) {
-    return node.equals(policy.self())
+    return node.equals(policy.get().self())
         || view.liveHeartbeat(node).filter(it -> !view.hasDifferentSettings(it)).isPresent();
   }
 
@@ -258,7 +258,7 @@ public final class MemberChange {
   }
 
   private SortedSet<NodeName> selfAndPeersMatching(Predicate<MemberHeartbeat> filter) {
-    SortedSet<NodeName> nodes = new TreeSet<>(List.of(policy.self()));
+    SortedSet<NodeName> nodes = new TreeSet<>(List.of(policy.get().self()));
     view.liveHeartbeats().stream()
         .filter(filter)
         .forEach(heartbeat -> nodes.add(heartbeat.sender()));
@@ -272,7 +272,7 @@ public final class MemberChange {
             : "the other nodes have agreed or run nothing";
     acceptedByOperator = false;
     ledger.completeChange();
-    view.setPolicy(policy);
+    view.onSettingsChanged();
     outbox.logDecision(
         INFO, "The changed cluster settings are in force: " + ledger.configuredList(), reason);
   }
@@ -509,7 +509,7 @@ public final class MemberChange {
 
   /** Whether that live node's ha.cf no longer lists this node, so that it ignores its claims. */
   public boolean isOmittedBy(NodeName node) {
-    return view.liveHeartbeat(node).filter(it -> it.omitsMember(policy.self())).isPresent();
+    return view.liveHeartbeat(node).filter(it -> it.omitsMember(policy.get().self())).isPresent();
   }
 
   /** While starts are held, the node's newest heartbeat, unless it may be a replay. */
@@ -538,7 +538,9 @@ public final class MemberChange {
       if (list.quorum()) {
         List<Moment> answers =
             list.nodes().stream()
-                .map(node -> node.equals(policy.self()) ? Moment.NEVER : answeredAt.apply(node))
+                .map(
+                    node ->
+                        node.equals(policy.get().self()) ? Moment.NEVER : answeredAt.apply(node))
                 .sorted(Collections.reverseOrder())
                 .toList();
         oldest = Moment.earlier(oldest, answers.get(list.majoritySize() - 1));
@@ -566,11 +568,11 @@ public final class MemberChange {
    * nodes that form a majority of the former one, and only a changing node knows that list.
    */
   public boolean mayFence(NodeName node) {
-    if (node.equals(policy.self()) && !ledger.peersOmittingThisNode().isEmpty()) {
+    if (node.equals(policy.get().self()) && !ledger.peersOmittingThisNode().isEmpty()) {
       // M7: this node would start nothing afterwards.
       return false;
     }
-    if (node.equals(policy.self()) && ledger.isChanging()) {
+    if (node.equals(policy.get().self()) && ledger.isChanging()) {
       return isWithinHoldTime(
           majorityAnsweredAt(
               peer -> view.liveHeartbeat(peer).map(view::acknowledgedAt).orElse(Moment.LONG_AGO)));
@@ -608,7 +610,7 @@ public final class MemberChange {
   /** Why no group starts, for operators; empty while all nodes agree. */
   public List<MemberObstacle> startObstacles() {
     return hasChangeOrMismatch()
-        ? new MemberObstacles(policy.self(), ledger, view)
+        ? new MemberObstacles(policy.get().self(), ledger, view)
             .list(unaccountedNodes(), selfAndPeersMatching(this::hasPeerAgreed))
         : List.of();
   }
@@ -620,7 +622,7 @@ public final class MemberChange {
     }
     Moment backedAt = view.lastBackedAt();
     return isWithinHoldTime(backedAt)
-        ? Moment.earlier(wake, backedAt.plus(policy.voteHoldTime()))
+        ? Moment.earlier(wake, backedAt.plus(policy.get().voteHoldTime()))
         : wake;
   }
 }

@@ -58,7 +58,7 @@ final class MemberLedger {
 
   MemberLedger(Policy policy) {
     this.self = policy.self();
-    setPolicy(policy);
+    applyPolicy(policy);
   }
 
   /**
@@ -77,7 +77,7 @@ final class MemberLedger {
     }
   }
 
-  void setPolicy(Policy policy) {
+  void applyPolicy(Policy policy) {
     configured = MemberList.of(policy);
     configuredProtections = Protection.of(policy);
     configuredLevel = ProtectionLevel.of(policy);

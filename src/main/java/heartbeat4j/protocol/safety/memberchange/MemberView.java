@@ -9,7 +9,7 @@ import heartbeat4j.protocol.model.message.Acknowledgement;
 import heartbeat4j.protocol.model.message.Body;
 import heartbeat4j.protocol.model.message.MemberReport.Stage;
 import heartbeat4j.protocol.model.message.Message;
-import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.policy.CurrentPolicy;
 import heartbeat4j.protocol.model.policy.Protection;
 import heartbeat4j.protocol.model.policy.ProtectionLevel;
 import heartbeat4j.protocol.model.step.MemberState.Activity;
@@ -31,6 +31,7 @@ import java.util.TreeSet;
  * those of a node that ha.cf no longer lists.
  */
 final class MemberView {
+  private final CurrentPolicy policy;
   private final MemberLedger ledger;
   private final Transmitter transmitter;
   private final Moment startedAt;
@@ -49,10 +50,9 @@ final class MemberView {
   private final SortedSet<NodeName> everAcknowledging = new TreeSet<>();
 
   private final UnlistedOwners unlisted = new UnlistedOwners();
-  private Policy policy;
   private Moment listeningSince;
 
-  MemberView(Moment now, Policy policy, MemberLedger ledger, Transmitter transmitter) {
+  MemberView(Moment now, CurrentPolicy policy, MemberLedger ledger, Transmitter transmitter) {
     this.startedAt = now;
     this.listeningSince = now;
     this.policy = policy;
@@ -61,8 +61,7 @@ final class MemberView {
   }
 
   /** Call after the ledger's settings have changed. */
-  void setPolicy(Policy changed) {
-    policy = changed;
+  void onSettingsChanged() {
     newest.keySet().removeIf(node -> !ledger.tracks(node));
     live.keySet().retainAll(newest.keySet());
     backedAt.keySet().retainAll(newest.keySet());
@@ -76,7 +75,7 @@ final class MemberView {
     Message.Header header = message.header();
     NodeName sender = header.source();
     MemberHeartbeat last = newest.get(sender);
-    if (header.sequence() == 0 || sender.equals(policy.self())) {
+    if (header.sequence() == 0 || sender.equals(policy.get().self())) {
       return;
     }
     if (message.body() instanceof Body.Status status
@@ -106,7 +105,7 @@ final class MemberView {
     recordWhetherListedByPeer(heartbeat);
     recordActivity(heartbeat);
     recordProtection(heartbeat);
-    if (heartbeat.unaccountedNodes().contains(policy.self())) {
+    if (heartbeat.unaccountedNodes().contains(policy.get().self())) {
       backedAt.merge(heartbeat.sender(), acknowledgedAt(heartbeat), Moment::later);
     }
     heartbeat
@@ -126,7 +125,7 @@ final class MemberView {
             .isPresent();
     if (ended
         || heartbeat.memberReport().isEmpty()
-        || heartbeat.omitsMember(policy.self())
+        || heartbeat.omitsMember(policy.get().self())
         || !unlisted.acceptIfNewest(heartbeat)) {
       return;
     }
@@ -155,7 +154,7 @@ final class MemberView {
    * generation, so an omission by an older generation is ignored.
    */
   private void recordWhetherListedByPeer(MemberHeartbeat heartbeat) {
-    if (heartbeat.omitsMember(policy.self())) {
+    if (heartbeat.omitsMember(policy.get().self())) {
       if (heartbeat.generation().compareTo(ledger.peerRecord(heartbeat.sender()).generation())
           >= 0) {
         ledger.addOmittingPeer(heartbeat.sender());
@@ -248,7 +247,8 @@ final class MemberView {
       return isGenerationSuperseded(heartbeat.sender(), heartbeat.generation());
     }
     // Without quorum, the sender's next daemon can fence this host and take over unrecorded.
-    boolean needsAcknowledgement = policy.fenceDevice().isPresent() && !policy.requiresMajority();
+    boolean needsAcknowledgement =
+        policy.get().fenceDevice().isPresent() && !policy.get().requiresMajority();
     return !isHeartbeatCurrent(heartbeat)
         || (needsAcknowledgement && !everAcknowledging.contains(heartbeat.sender()));
   }
@@ -287,7 +287,7 @@ final class MemberView {
       boolean voteCounts =
           ledger.configuredList().quorum() && !ledger.isRemoved(heartbeat.sender());
       return voteCounts
-          ? heartbeat.receivedAt().plus(policy.voteHoldTime())
+          ? heartbeat.receivedAt().plus(policy.get().voteHoldTime())
           : heartbeat.receivedAt();
     }
     return Moment.later(heartbeat.receivedAt(), listeningSince)
@@ -302,7 +302,7 @@ final class MemberView {
 
   /** Whether a heartbeat of every live peer should have arrived since this generation began. */
   boolean hasListenedLongEnough(Moment now) {
-    return now.hasReached(startedAt.plus(policy.timing().keepaliveIntervals(2)));
+    return now.hasReached(startedAt.plus(policy.get().timing().keepaliveIntervals(2)));
   }
 
   /** When this generation has been receiving heartbeats for one vote timeout. */
@@ -312,7 +312,7 @@ final class MemberView {
 
   private Moment initialWaitEnd() {
     return Moment.later(
-        startedAt.plus(policy.timing().initdead()), listeningSince.plus(voteTimeout()));
+        startedAt.plus(policy.get().timing().initdead()), listeningSince.plus(voteTimeout()));
   }
 
   /**
@@ -320,7 +320,7 @@ final class MemberView {
    * three nodes.
    */
   private Duration voteTimeout() {
-    return policy.enforcedVoteTimeout();
+    return policy.get().enforcedVoteTimeout();
   }
 
   /** The next time after now at which silence changes something. */
@@ -370,7 +370,7 @@ final class MemberView {
     return ledger.isRemoved(heartbeat.sender())
         || (ledger.isChanging()
             && !ledger.formerLists().isEmpty()
-            && !ConfigChecksums.haveSameMembers(policy, heartbeat.status().files()));
+            && !ConfigChecksums.haveSameMembers(policy.get(), heartbeat.status().files()));
   }
 
   /** A protection that the sender's groups rely on, and that this node no longer has. */

@@ -9,6 +9,7 @@ import heartbeat4j.protocol.model.message.ConfigDigest;
 import heartbeat4j.protocol.model.message.ConfigDigest.Held;
 import heartbeat4j.protocol.model.message.Message;
 import heartbeat4j.protocol.model.message.OwnershipReport;
+import heartbeat4j.protocol.model.policy.CurrentPolicy;
 import heartbeat4j.protocol.model.policy.GroupMoves;
 import heartbeat4j.protocol.model.policy.Policy;
 import heartbeat4j.protocol.model.resource.Group;
@@ -48,6 +49,7 @@ public final class ConfigConsistency {
     }
   }
 
+  private final CurrentPolicy policy;
   private final Collection<Peer> peers;
 
   private final Map<NodeName, PeerFiles> lastHeartbeats = new LinkedHashMap<>();
@@ -60,32 +62,32 @@ public final class ConfigConsistency {
   private final Map<GroupName, String> nameChecksums = new LinkedHashMap<>();
   private final Map<String, List<String>> checksumCache = new LinkedHashMap<>();
   private List<Peer> members = List.of();
-  private Policy policy;
   private ConfigDigest ownFiles;
 
-  public ConfigConsistency(Policy policy, Collection<Peer> peers) {
+  public ConfigConsistency(CurrentPolicy policy, Collection<Peer> peers) {
     this.peers = peers;
 
-    computeChecksums(policy);
+    this.policy = policy;
+    computeChecksums();
   }
 
-  void setPolicy(Policy changed) {
+  void onPolicyChanged() {
     generationsAtReload.clear();
     peers.forEach(peer -> generationsAtReload.put(peer.name(), peer.generation()));
     checksumCache.clear();
-    computeChecksums(changed);
+    computeChecksums();
     lastHeartbeats.forEach(this::compareChecksums);
   }
 
-  private void computeChecksums(Policy changed) {
-    policy = changed;
-    members = peers.stream().filter(peer -> changed.nodes().contains(peer.name())).toList();
-    ownFiles = new ConfigDigest(ConfigChecksums.of(changed), Optional.empty());
+  private void computeChecksums() {
+    Policy configured = policy.configured();
+    members = peers.stream().filter(peer -> configured.nodes().contains(peer.name())).toList();
+    ownFiles = new ConfigDigest(ConfigChecksums.of(configured), Optional.empty());
     lineChecksums.clear();
     nameChecksums.clear();
-    for (Group line : changed.groups()) {
-      lineChecksums.put(line.name(), ConfigChecksums.lineChecksum(changed, line));
-      nameChecksums.put(line.name(), ConfigChecksums.nameChecksum(changed, line));
+    for (Group line : configured.groups()) {
+      lineChecksums.put(line.name(), ConfigChecksums.lineChecksum(configured, line));
+      nameChecksums.put(line.name(), ConfigChecksums.nameChecksum(configured, line));
     }
   }
 
@@ -111,7 +113,7 @@ public final class ConfigConsistency {
   // ---- this node's files ----
 
   Policy policy() {
-    return policy;
+    return policy.configured();
   }
 
   /** This node's checksums, without a list of resources. */
@@ -157,7 +159,7 @@ public final class ConfigConsistency {
       case ADDRESS -> true;
       case STATELESS -> false;
       case STORAGE, SERVICE ->
-          policy.groups().stream()
+          policy.configured().groups().stream()
                   .filter(it -> it.resources().stream().anyMatch(resource::isSameAs))
                   .map(Group::preferredNode)
                   .distinct()

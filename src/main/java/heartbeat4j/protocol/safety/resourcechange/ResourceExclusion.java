@@ -48,13 +48,14 @@ public final class ResourceExclusion {
   }
 
   /** Applies a reload, here and to {@link #consistency}. */
-  public void setPolicy(Policy changed) {
+  public void onPolicyChanged(Policy previous) {
+    Policy changed = consistency.policy();
     if (changed.nodes().size() <= 2) {
-      formerlyForeign.addAll(resourceSet(consistency.policy(), /* local= */ false));
+      formerlyForeign.addAll(resourceSet(previous, /* local= */ false));
       formerlyForeign.retainAll(resourceSet(changed, /* local= */ true));
     }
     sequenceAtReload = lastSequence;
-    consistency.setPolicy(changed);
+    consistency.onPolicyChanged();
     replacements.setLines(changed.groups());
   }
 

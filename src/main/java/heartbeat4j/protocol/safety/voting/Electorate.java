@@ -11,6 +11,7 @@ import heartbeat4j.protocol.model.message.HealthPenalty;
 import heartbeat4j.protocol.model.message.OwnershipReport;
 import heartbeat4j.protocol.model.message.OwnershipReport.Handover;
 import heartbeat4j.protocol.model.message.OwnershipReport.Stance;
+import heartbeat4j.protocol.model.policy.CurrentPolicy;
 import heartbeat4j.protocol.model.policy.Policy;
 import heartbeat4j.protocol.model.policy.VoteLease;
 import heartbeat4j.protocol.model.resource.GroupName;
@@ -33,6 +34,8 @@ public final class Electorate {
   private final Map<NodeName, PeerOwnershipState> peersByName = new LinkedHashMap<>();
 
   /** The same peers; an evaluation scans them several times for each group. */
+  private final CurrentPolicy policy;
+
   private final PeerOwnershipState[] peerArray;
 
   private final Transmitter transmitter;
@@ -40,7 +43,6 @@ public final class Electorate {
   private final MemberChange memberChange;
   private final VoteLease voteLease;
   private final Majority majority;
-  private Policy policy;
   private OutdatedNodes outdated = OutdatedNodes.NONE;
 
   /** The penalty of each outdated node, with the groups that it may not take. */
@@ -58,7 +60,7 @@ public final class Electorate {
       boolean willing, HealthPenalty penalty, boolean identicalFiles, boolean sameHaresources) {}
 
   Electorate(
-      Policy policy,
+      CurrentPolicy policy,
       List<PeerOwnershipState> peers,
       ConfigConsistency consistency,
       Transmitter transmitter,
@@ -67,17 +69,14 @@ public final class Electorate {
     this.consistency = consistency;
     this.transmitter = transmitter;
     this.memberChange = memberChange;
-    this.voteLease = new VoteLease(policy);
+    this.voteLease = new VoteLease(policy.get());
     this.majority = new Majority(policy, peersByName.values(), voteLease, memberChange);
     peers.forEach(peer -> peersByName.put(peer.name(), peer));
     this.peerArray = peers.toArray(PeerOwnershipState[]::new);
   }
 
-  public void setPolicy(Policy changed) {
-    policy = changed;
-    majority.setPolicy(changed);
-    peersByName.values().forEach(member -> member.setPolicy(changed));
-    voteLease.reconfigure(changed, nextMessageSequence());
+  public void onPolicyChanged() {
+    voteLease.reconfigure(policy.get(), nextMessageSequence());
   }
 
   /** Records whether this node takes groups (quorum aside), and its health penalties. */
@@ -109,7 +108,7 @@ public final class Electorate {
   }
 
   public Policy policy() {
-    return policy;
+    return policy.get();
   }
 
   public HealthPenalty ownPenalty() {
@@ -156,7 +155,7 @@ public final class Electorate {
    * not run their active resources under other names either.
    */
   public boolean lacksBundle(NodeName node, ClaimState claim) {
-    if (policy.movesWholeResourceSets() || claim.bundle().isEmpty() || node.equals(self())) {
+    if (policy.get().movesWholeResourceSets() || claim.bundle().isEmpty() || node.equals(self())) {
       return false;
     }
     Peer target = peer(node).peer();
@@ -179,7 +178,7 @@ public final class Electorate {
   }
 
   public NodeName self() {
-    return policy.self();
+    return policy.get().self();
   }
 
   public Optional<PeerOwnershipState> findPeer(NodeName name) {
@@ -296,7 +295,7 @@ public final class Electorate {
 
   /** Whether only fencing prevents dual ownership, so that all nodes must know who is off. */
   public boolean reliesOnFencing() {
-    return !majority.isRequired() && policy.fenceDevice().isPresent();
+    return !majority.isRequired() && policy.get().fenceDevice().isPresent();
   }
 
   /** Whether a peer receives a newer generation of the node than any known here to have ended. */
@@ -354,7 +353,7 @@ public final class Electorate {
 
   /** The known owners of the group; there can be two only without quorum. */
   public List<NodeName> ownersOf(Moment now, ClaimState claim) {
-    return policy.nodes().stream()
+    return policy.get().nodes().stream()
         .filter(node -> stanceOf(now, node, claim) == Stance.OWNING)
         .toList();
   }
@@ -364,7 +363,7 @@ public final class Electorate {
     List<GroupName> own =
         claims.stream().filter(it -> it.stance() == Stance.OWNING).map(ClaimState::name).toList();
     Map<GroupName, List<NodeName>> owners = new LinkedHashMap<>();
-    for (NodeName node : policy.nodes()) {
+    for (NodeName node : policy.get().nodes()) {
       for (GroupName bundle : node.equals(self()) ? own : ownedBundles(now, peer(node))) {
         owners.computeIfAbsent(bundle, _ -> new ArrayList<>()).add(node);
       }
@@ -382,7 +381,9 @@ public final class Electorate {
 
   /** Whether the only peer has a different haresources, and so may not know a group. */
   public boolean mayPeerHaveOtherGroups() {
-    return peersByName.size() == 1 && !policy.movesWholeResourceSets() && !hasSameHaresources();
+    return peersByName.size() == 1
+        && !policy.get().movesWholeResourceSets()
+        && !hasSameHaresources();
   }
 
   /** The node's health penalty for the bundle: the highest of its groups. */

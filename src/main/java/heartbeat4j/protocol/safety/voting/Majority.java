@@ -2,7 +2,7 @@ package heartbeat4j.protocol.safety.voting;
 
 import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeName;
-import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.policy.CurrentPolicy;
 import heartbeat4j.protocol.model.policy.Quorum;
 import heartbeat4j.protocol.model.policy.VoteLease;
 import heartbeat4j.protocol.safety.memberchange.MemberChange;
@@ -20,17 +20,17 @@ import java.util.function.Predicate;
  * it requires no votes.
  */
 public final class Majority {
+  private final CurrentPolicy policy;
   private final Collection<PeerOwnershipState> peers;
   private final VoteLease lease;
   private final MemberChange memberChange;
-  private Policy policy;
   private Moment lastQuorumUntil = Moment.NEVER;
 
   /** Until when this generation may keep the groups that it has found without a majority. */
   private Moment startupGraceEnd = Moment.LONG_AGO;
 
   Majority(
-      Policy policy,
+      CurrentPolicy policy,
       Collection<PeerOwnershipState> peers,
       VoteLease lease,
       MemberChange memberChange) {
@@ -40,27 +40,23 @@ public final class Majority {
     this.lease = lease;
   }
 
-  void setPolicy(Policy changed) {
-    policy = changed;
-  }
-
   /**
    * Whether ownership requires a majority. It does not with {@code quorum off}, or between two
    * nodes.
    */
   public boolean isRequired() {
-    return policy.requiresMajority();
+    return policy.get().requiresMajority();
   }
 
   public int votesNeeded() {
     return isRequired()
-        ? Quorum.majoritySize(policy.nodes().size())
+        ? Quorum.majoritySize(policy.get().nodes().size())
         : 1 + (int) peers.stream().filter(PeerOwnershipState::isVoteRequired).count();
   }
 
   /** How many members may vote for another node without preventing a majority. */
   int votesToSpare() {
-    return isRequired() ? policy.nodes().size() - votesNeeded() : 0;
+    return isRequired() ? policy.get().nodes().size() - votesNeeded() : 0;
   }
 
   /** When the peer's vote and acknowledgement expire. */
@@ -92,7 +88,7 @@ public final class Majority {
     if (!memberChange.reliesOnBacking()) {
       return elected;
     }
-    Moment supported = majoritySupportedAt(hasVoted).plus(policy.voteHoldTime());
+    Moment supported = majoritySupportedAt(hasVoted).plus(policy.get().voteHoldTime());
     return memberChange.isChanging() ? supported : Moment.later(elected, supported);
   }
 
@@ -184,7 +180,7 @@ public final class Majority {
     return "%d of %d nodes in contact, %s"
         .formatted(
             1 + countPeersInContact(now),
-            policy.nodes().size(),
+            policy.get().nodes().size(),
             isRequired() ? votesNeeded() + " required" : "none required (quorum off)");
   }
 }

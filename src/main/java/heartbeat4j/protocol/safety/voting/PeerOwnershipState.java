@@ -15,7 +15,7 @@ import heartbeat4j.protocol.model.message.HealthReport;
 import heartbeat4j.protocol.model.message.OwnershipReport;
 import heartbeat4j.protocol.model.message.OwnershipReport.Echo;
 import heartbeat4j.protocol.model.message.OwnershipReport.Stance;
-import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.policy.CurrentPolicy;
 import heartbeat4j.protocol.model.policy.VoteLease;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.safety.voting.PeerState.Acknowledging;
@@ -58,6 +58,7 @@ public final class PeerOwnershipState implements OnlyPeer {
       Duration voteTimeout,
       HealthReport healthReport) {}
 
+  private final CurrentPolicy policy;
   private final Peer peer;
   private final PeerReport report;
   private final PeerVotes votes = new PeerVotes();
@@ -68,7 +69,6 @@ public final class PeerOwnershipState implements OnlyPeer {
   private Moment reportingSince = Moment.NEVER;
   private Generation storedOrRelayedGeneration = Generation.UNKNOWN;
   private Optional<Echo> storedRequest = Optional.empty();
-  private Policy policy;
   private Duration voteTimeout;
 
   /** Set by the first report of any generation of the peer, and never cleared. */
@@ -89,10 +89,10 @@ public final class PeerOwnershipState implements OnlyPeer {
   /** See {@link #mustBeProbedOrFenced()}. */
   private boolean mustBeProbedOrFenced;
 
-  PeerOwnershipState(Peer peer, Policy policy, Duration voteTimeout) {
+  PeerOwnershipState(Peer peer, CurrentPolicy policy, Duration voteTimeout) {
     this.peer = peer;
     this.report = new PeerReport(peer);
-    this.abstentions = new Abstentions(policy.self(), peer.name());
+    this.abstentions = new Abstentions(policy.get().self(), peer.name());
     this.policy = policy;
     this.voteTimeout = voteTimeout;
   }
@@ -111,7 +111,7 @@ public final class PeerOwnershipState implements OnlyPeer {
   }
 
   private boolean mayRunAccordingToReport(Moment now, GroupName group) {
-    if (!policy.requiresMajority() && peer.isDead() && !isGone(now)) {
+    if (!policy.get().requiresMajority() && peer.isDead() && !isGone(now)) {
       // It needs no votes, so it may have taken anything since its last report.
       return true;
     }
@@ -202,9 +202,9 @@ public final class PeerOwnershipState implements OnlyPeer {
   /** The silence after which the peer has stopped its groups and its virtual IPs may be probed. */
   public Duration voteTimeout() {
     // If ownership does not depend on vote leases, it is enough that the peer is dead.
-    boolean usesVoteTimeout = VoteLease.isEnforced(policy) || !peer.wasSeenByAnyGeneration();
+    boolean usesVoteTimeout = VoteLease.isEnforced(policy.get()) || !peer.wasSeenByAnyGeneration();
     return Durations.longer(
-        peer.addressExpiryDelay(policy).orElse(Duration.ZERO),
+        peer.addressExpiryDelay(policy.get()).orElse(Duration.ZERO),
         usesVoteTimeout ? voteTimeout : peer.deadtime());
   }
 
@@ -241,7 +241,7 @@ public final class PeerOwnershipState implements OnlyPeer {
     blocksElections =
         reported
             && !abstains
-            && policy.fenceDevice().isPresent()
+            && policy.get().fenceDevice().isPresent()
             && lacksTiebreaker()
             && peer.hasOneWayLinkFor(now, peer.deadtime());
   }
@@ -249,7 +249,7 @@ public final class PeerOwnershipState implements OnlyPeer {
   /** The generation of this node that the peer must fence before it takes anything. */
   private Optional<Generation> generationAwaitingFence() {
     for (FencingState.Silent entry : peer.fencingState().silent()) {
-      if (entry.node().equals(policy.self()) && !entry.off()) {
+      if (entry.node().equals(policy.get().self()) && !entry.off()) {
         return Optional.of(entry.generation());
       }
     }
@@ -261,12 +261,12 @@ public final class PeerOwnershipState implements OnlyPeer {
   }
 
   private boolean mayRelyOnAbstention() {
-    if (policy.fenceDevice().isPresent()) {
+    if (policy.get().fenceDevice().isPresent()) {
       return abstentions.mayRelyOnPeer(
           report.connectivity().filter(Connectivity::yielding).isPresent());
     }
     return (lacksTiebreaker() || abstentions.peerPostdatesStart())
-        && peer.hasBeenReceivedFor(policy.timing().deadtime());
+        && peer.hasBeenReceivedFor(policy.get().timing().deadtime());
   }
 
   /** See {@link Abstentions#onOwnAbstention}. */
@@ -298,7 +298,7 @@ public final class PeerOwnershipState implements OnlyPeer {
     if (state.hasEnded() || !report.isOlderThan(sequence)) {
       return List.of();
     }
-    Collection<GroupName> changedGroups = report.apply(sequence, incoming, policy.nodes());
+    Collection<GroupName> changedGroups = report.apply(sequence, incoming, policy.get().nodes());
     heartbeat3 = false;
     hasEverReported = true;
     voteTimeout = incoming.voteTimeout();
@@ -324,7 +324,7 @@ public final class PeerOwnershipState implements OnlyPeer {
       return;
     }
     state = state.afterLegacyReport(incoming);
-    voteTimeout = peer.healthReport().tiebreakWait().orElse(VoteLease.timeoutOf(policy));
+    voteTimeout = peer.healthReport().tiebreakWait().orElse(VoteLease.timeoutOf(policy.get()));
     report.applyTranslated(
         new OwnershipReport(
             incoming.ready(), /* quorate= */ true, voteTimeout, List.of(), incoming.entries()));
@@ -467,10 +467,6 @@ public final class PeerOwnershipState implements OnlyPeer {
 
   // ---- input from other rules ----
 
-  void setPolicy(Policy changed) {
-    policy = changed;
-  }
-
   /**
    * Marks the peer as using Heartbeat 3's protocol. Its claims then arrive as a {@link
    * LegacyPeerReport}, and {@link #asOnlyPeer} returns the given state.
@@ -541,7 +537,8 @@ public final class PeerOwnershipState implements OnlyPeer {
    */
   boolean hasOneWayLink(Moment now) {
     return state.isReportCurrent()
-        && peer.hasOneWayLinkFor(now, policy.timing().keepaliveIntervals(Peer.RECONNECT_BEATS));
+        && peer.hasOneWayLinkFor(
+            now, policy.get().timing().keepaliveIntervals(Peer.RECONNECT_BEATS));
   }
 
   /** Whether the peer is alive, and has neither shut down nor been fenced. */
@@ -573,7 +570,7 @@ public final class PeerOwnershipState implements OnlyPeer {
    * release the peer's groups.
    */
   boolean isFenceable() {
-    return fencing != Fencing.UNAVAILABLE && policy.requiresMajority();
+    return fencing != Fencing.UNAVAILABLE && policy.get().requiresMajority();
   }
 
   /** Whether the peer requests fencing because one of its resources failed to stop. */
@@ -620,7 +617,7 @@ public final class PeerOwnershipState implements OnlyPeer {
   /** Whether the peer receives heartbeats from this node, but none from the given node. */
   public boolean missesHeartbeatsOf(NodeName node) {
     return ownershipReport()
-        .filter(it -> it.echoes().size() < policy.nodes().size() - 1)
+        .filter(it -> it.echoes().size() < policy.get().nodes().size() - 1)
         .filter(it -> it.findEcho(node).isEmpty())
         .isPresent();
   }

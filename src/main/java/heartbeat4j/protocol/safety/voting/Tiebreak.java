@@ -8,7 +8,7 @@ import heartbeat4j.protocol.membership.TiebreakerMonitor;
 import heartbeat4j.protocol.model.Durations;
 import heartbeat4j.protocol.model.Formats;
 import heartbeat4j.protocol.model.Moment;
-import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.policy.CurrentPolicy;
 import heartbeat4j.protocol.model.step.Outbox;
 import heartbeat4j.protocol.model.step.Wait;
 import java.time.Duration;
@@ -23,12 +23,12 @@ import java.util.function.BooleanSupplier;
  * wait also covers an address lease.
  */
 public final class Tiebreak {
+  private final CurrentPolicy policy;
   private final Optional<OnlyPeer> onlyPeer;
   private final BooleanSupplier runsNothing;
   private final TiebreakerMonitor monitor;
   private final Outbox outbox;
   private final Moment startedAt;
-  private Policy policy;
   private Moment undecidedUntil = Moment.LONG_AGO;
 
   /** Set when a delayed takeover is logged; cleared when the delay ends. */
@@ -43,7 +43,7 @@ public final class Tiebreak {
    * @param runsNothing whether the silent peer is known to run nothing
    */
   public Tiebreak(
-      Policy policy,
+      CurrentPolicy policy,
       Optional<OnlyPeer> onlyPeer,
       BooleanSupplier runsNothing,
       TiebreakerMonitor monitor,
@@ -57,10 +57,6 @@ public final class Tiebreak {
     this.startedAt = startedAt;
   }
 
-  public void setPolicy(Policy changed) {
-    policy = changed;
-  }
-
   boolean isEnabled() {
     return monitor.policy().isConfigured() && onlyPeer.isPresent();
   }
@@ -69,12 +65,12 @@ public final class Tiebreak {
 
   /** How long an isolated node keeps its groups. */
   private Duration holdTime() {
-    return policy.voteHoldTime();
+    return policy.get().voteHoldTime();
   }
 
   /** The wait that each heartbeat advertises; see {@link #takeoverWait}. */
   public Optional<Duration> advertisedTakeoverWait() {
-    return isEnabled() ? Optional.of(policy.enforcedVoteTimeout()) : Optional.empty();
+    return isEnabled() ? Optional.of(policy.get().enforcedVoteTimeout()) : Optional.empty();
   }
 
   /** Whether this node is isolated and must assume that the peer is about to take over. */
@@ -108,8 +104,10 @@ public final class Tiebreak {
 
   /** The time after its last heartbeat by which an isolated peer has stopped its groups. */
   private Duration takeoverWait(Peer peer) {
-    Duration advertised = peer.healthReport().tiebreakWait().orElse(policy.enforcedVoteTimeout());
-    return Durations.longer(peer.addressExpiryDelay(policy).orElse(Duration.ZERO), advertised);
+    Duration advertised =
+        peer.healthReport().tiebreakWait().orElse(policy.get().enforcedVoteTimeout());
+    return Durations.longer(
+        peer.addressExpiryDelay(policy.get()).orElse(Duration.ZERO), advertised);
   }
 
   /** Whether the peer is silent and may be running its groups. */
@@ -192,7 +190,7 @@ public final class Tiebreak {
     boolean peerSilent = onlyPeer.filter(this::isDeadButMayRunGroups).isPresent();
     if (peerSilent && !reachesEnoughTiebreakers(now)) {
       // When the network returns, a ping reply may overtake the heartbeat of the new owner.
-      undecidedUntil = now.plus(policy.timing().keepaliveIntervals(Peer.RECONNECT_BEATS));
+      undecidedUntil = now.plus(policy.get().timing().keepaliveIntervals(Peer.RECONNECT_BEATS));
     }
     if (peerSilent && mayThisNodeBeIsolated(now) != delayLogged) {
       outbox.logDecision(

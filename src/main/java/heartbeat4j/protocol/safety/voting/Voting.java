@@ -6,7 +6,7 @@ import heartbeat4j.protocol.model.Durations;
 import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.message.Connectivity;
 import heartbeat4j.protocol.model.message.OwnershipReport;
-import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.policy.CurrentPolicy;
 import heartbeat4j.protocol.resources.admin.Administration;
 import heartbeat4j.protocol.safety.memberchange.MemberChange;
 import heartbeat4j.protocol.safety.resourcechange.ConfigConsistency;
@@ -36,7 +36,7 @@ public final class Voting {
   private boolean tiebreakLost;
 
   public Voting(
-      Policy policy,
+      CurrentPolicy policy,
       Collection<Peer> peers,
       ConfigConsistency consistency,
       Transmitter transmitter,
@@ -47,7 +47,7 @@ public final class Voting {
     for (Peer peer : peers) {
       members.add(
           new PeerOwnershipState(
-              peer, policy, StartupWait.initialVoteTimeout(peer, policy, watchdog)));
+              peer, policy, StartupWait.initialVoteTimeout(peer, policy.get(), watchdog)));
     }
     this.electorate = new Electorate(policy, members, consistency, transmitter, memberChange);
     this.admin = new AdminRules(electorate, administration);
