@@ -714,7 +714,7 @@ public final class Engine implements EventLoop.Driven {
   /** Returns the node of the previous generation. */
   private Node switchToNewGeneration(Moment now, Generation generation, boolean joined) {
     Node previous = node;
-    List<Group> active = node.status(now).possiblyActiveGroups();
+    List<Group> active = node.possiblyActiveGroups();
     retransmitBuffer = new RetransmitBuffer();
     PreviousGeneration former = node.asPreviousGeneration(joined);
     node =

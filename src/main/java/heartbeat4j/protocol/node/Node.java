@@ -676,6 +676,11 @@ public final class Node implements ClusterView {
         policy.get(), changed, ownership, resources, condition.selfFence());
   }
 
+  /** The groups that the next generation of this process must treat as left running. */
+  public List<Group> possiblyActiveGroups() {
+    return resources.possiblyActiveGroups();
+  }
+
   /**
    * Continues from the generation that a reload with other nodes replaces; call before the first
    * step.

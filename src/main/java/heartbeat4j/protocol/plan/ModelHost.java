@@ -151,7 +151,7 @@ final class ModelHost {
       case Action.Rejoin(boolean joined, _) ->
           beginGeneration(
               new Generation(node.generation().number() + 1),
-              node.status(cluster.now()).possiblyActiveGroups(),
+              node.possiblyActiveGroups(),
               node.asPreviousGeneration(joined));
       case Action.Exit _, Action.Reboot _, Action.LeaveRunning _ -> powerOff();
       case Action.Resend _,

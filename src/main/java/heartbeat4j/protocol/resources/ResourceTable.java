@@ -142,6 +142,15 @@ public final class ResourceTable implements LocalResources {
         .toList();
   }
 
+  /** The groups that may have an active resource here; like a marker, each names only one node. */
+  public List<Group> possiblyActiveGroups() {
+    return runners.values().stream()
+        .filter(GroupRunner::mayBeRunning)
+        .map(GroupRunner::group)
+        .map(it -> new Group(it.name(), it.preferredNode(), it.resources()))
+        .toList();
+  }
+
   /** Grows whenever {@link #effectiveGroups} may have changed. */
   public long revision() {
     return regrouping.revision();

@@ -7,9 +7,7 @@ import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.policy.Check;
 import heartbeat4j.protocol.model.policy.Failback;
 import heartbeat4j.protocol.model.policy.Monitor;
-import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupName;
-import heartbeat4j.protocol.model.resource.Resource;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -79,14 +77,6 @@ public record Status(
         decisions);
   }
 
-  /** The groups that may have an active resource on this node. */
-  public List<Group> possiblyActiveGroups() {
-    return groups.stream()
-        .filter(group -> group.state().mayBeRunning())
-        .map(GroupView::toGroup)
-        .toList();
-  }
-
   /** The type of a listed node. */
   public enum Kind {
     NORMAL,
@@ -113,12 +103,6 @@ public record Status(
       List<ResourceView> resources) {
     public GroupView {
       resources = List.copyOf(resources);
-    }
-
-    /** The resources that may be active here, as a line of haresources. */
-    Group toGroup() {
-      List<Resource> all = resources.stream().map(r -> Resource.parse(r.text())).toList();
-      return new Group(name, preferred, all);
     }
 
     public GroupView withReason(String newReason) {
