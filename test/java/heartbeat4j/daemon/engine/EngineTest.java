@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.protocol.membership.Peer;
+import heartbeat4j.protocol.membership.RestartState;
 import heartbeat4j.protocol.model.Generation;
 import heartbeat4j.protocol.model.LinkName;
 import heartbeat4j.protocol.model.Moment;
@@ -16,16 +18,25 @@ import heartbeat4j.protocol.model.message.Message;
 import heartbeat4j.protocol.model.policy.Policy;
 import heartbeat4j.protocol.model.policy.ScriptLimits;
 import heartbeat4j.protocol.model.policy.Timing;
+import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.resource.JobId;
 import heartbeat4j.protocol.model.step.Action;
+import heartbeat4j.protocol.model.step.AdminState;
+import heartbeat4j.protocol.model.step.Event;
 import heartbeat4j.protocol.model.step.FenceId;
+import heartbeat4j.protocol.model.step.MemberState;
+import heartbeat4j.protocol.model.step.NewerChange;
 import heartbeat4j.protocol.model.step.RequestId;
+import heartbeat4j.protocol.model.step.StateChange;
+import heartbeat4j.protocol.model.step.TakeoverWaits;
 import heartbeat4j.protocol.placement.PlacementFactory;
 import heartbeat4j.protocol.resources.address.AddressPolicy;
 import heartbeat4j.protocol.resources.address.FakeHost;
 import heartbeat4j.protocol.wire.Encoded;
 import heartbeat4j.protocol.wire.EncodingOptions;
 import heartbeat4j.protocol.wire.Envelope;
+import heartbeat4j.protocol.wire.Field;
 import heartbeat4j.protocol.wire.auth.Key;
 import heartbeat4j.protocol.wire.auth.Keyring;
 import heartbeat4j.protocol.wire.auth.Method;
@@ -35,6 +46,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -290,5 +304,97 @@ class EngineTest {
     public void exit(String reason) {
       throw new AssertionError(reason);
     }
+
+    @Override
+    public void transmitSerial(byte[] body, boolean heartbeat, boolean background) {}
+
+    @Override
+    public void abortScript(JobId job) {}
+
+    @Override
+    public void markGroupHeld(Group line) {}
+
+    @Override
+    public void expectTakeover(List<GroupName> groups, Moment from) {}
+
+    @Override
+    public void expectHandover(List<GroupName> groups) {}
+
+    @Override
+    public void feedWatchdog(Action.FeedWatchdog feed) {}
+
+    @Override
+    public void endSelfFence() {}
+
+    @Override
+    public void keepWatchdogArmed() {}
+
+    @Override
+    public void storePeerGenerations(SortedMap<NodeName, Generation> generations) {}
+
+    @Override
+    public SortedMap<NodeName, Generation> storedPeerGenerations() {
+      return new TreeMap<>();
+    }
+
+    @Override
+    public void storeAdminState(AdminState state) {}
+
+    @Override
+    public AdminState storedAdminState() {
+      return AdminState.NONE;
+    }
+
+    @Override
+    public void storeNewerChange(Optional<NewerChange> change) {}
+
+    @Override
+    public Optional<NewerChange> storedNewerChange() {
+      return Optional.empty();
+    }
+
+    @Override
+    public void storeTakeoverWait(TakeoverWaits waits) {}
+
+    @Override
+    public TakeoverWaits storedTakeoverWait() {
+      return TakeoverWaits.NONE;
+    }
+
+    @Override
+    public void storeMembers(MemberState state, boolean promised) {}
+
+    @Override
+    public MemberState storedMembers() {
+      return MemberState.NONE;
+    }
+
+    @Override
+    public void storeRestartState(RestartState state) {}
+
+    @Override
+    public Optional<RestartState> takeRestartState() {
+      return Optional.empty();
+    }
+
+    @Override
+    public void observePeers(List<Peer> peers) {}
+
+    @Override
+    public List<Message.Text> extraHeartbeatFields() {
+      return List.of();
+    }
+
+    @Override
+    public void notifyClients(Supplier<List<Field>> message, boolean changed) {}
+
+    @Override
+    public void notifyRole(Action.NotifyRole role) {}
+
+    @Override
+    public void onStep(Moment now, Event input, List<StateChange> changes, List<Action> actions) {}
+
+    @Override
+    public void onOutOfBandMessage(Message message) {}
   }
 }

@@ -2,11 +2,14 @@ package heartbeat4j.sim.world;
 
 import heartbeat4j.daemon.engine.DropReason;
 import heartbeat4j.daemon.engine.Effects;
+import heartbeat4j.protocol.membership.Peer;
 import heartbeat4j.protocol.model.LinkName;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.Notice;
 import heartbeat4j.protocol.model.message.Message;
+import heartbeat4j.protocol.wire.Field;
 import java.util.List;
+import java.util.function.Supplier;
 
 /** Implements the engine effects that change nothing but the transcript. */
 abstract class TranscriptEffects implements Effects {
@@ -54,4 +57,16 @@ abstract class TranscriptEffects implements Effects {
   public String loadAverage() {
     return "0.00 0.00 0.00 1/100 1";
   }
+
+  @Override
+  public void transmitSerial(byte[] body, boolean heartbeat, boolean background) {}
+
+  @Override
+  public void observePeers(List<Peer> peers) {}
+
+  @Override
+  public void notifyClients(Supplier<List<Field>> message, boolean changed) {}
+
+  @Override
+  public void onOutOfBandMessage(Message message) {}
 }

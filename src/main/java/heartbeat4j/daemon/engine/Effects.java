@@ -25,11 +25,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
  * The side effects that the engine can request; the daemon and the simulator each implement them.
+ * No method has a default, so that the compiler finds an implementation that lacks one.
  */
 public interface Effects {
   /** Sends a complete packet on all network links. */
@@ -40,14 +40,14 @@ public interface Effects {
    *
    * @param address the source of a packet that has arrived on the link
    */
-  default void transmitToUnlisted(LinkName link, String address, byte[] packet) {}
+  void transmitToUnlisted(LinkName link, String address, byte[] packet);
 
   /**
    * Sends the unsigned body of the same message on the serial links, which need no segments.
    *
    * @param background it is a retransmission or has no sequence number
    */
-  default void transmitSerial(byte[] body, boolean heartbeat, boolean background) {}
+  void transmitSerial(byte[] body, boolean heartbeat, boolean background);
 
   /** Sends a packet to a ping node; the reply goes to {@link Engine#onPingReply}. */
   void ping(NodeName node, byte[] packet);
@@ -59,19 +59,19 @@ public interface Effects {
   void runScript(Action.RunScript job);
 
   /** Aborts that call, unless it has ended; its result is delivered as usual. */
-  default void abortScript(JobId job) {}
+  void abortScript(JobId job);
 
   /** Records for the next daemon that these resources of the group may be running. */
-  default void markGroupHeld(Group line) {}
+  void markGroupHeld(Group line);
 
   /** Removes the marker of a group whose resources have all stopped. */
   void markGroupReleased(GroupName group);
 
   /** Prepares for a takeover of these groups, which may begin at that moment. */
-  default void expectTakeover(List<GroupName> groups, Moment from) {}
+  void expectTakeover(List<GroupName> groups, Moment from);
 
   /** Prepares for a handover: a live peer is stopping these groups for this node. */
-  default void expectHandover(List<GroupName> groups) {}
+  void expectHandover(List<GroupName> groups);
 
   /** Fences a node; the result goes to {@link Engine#onFenceFinished}. */
   void fence(Action.Fence attempt);
@@ -80,61 +80,49 @@ public interface Effects {
   void cancelFence(FenceId attempt);
 
   /** Does not wait for the device; the result goes to {@link Engine#onWatchdogReport}. */
-  default void feedWatchdog(Action.FeedWatchdog feed) {}
+  void feedWatchdog(Action.FeedWatchdog feed);
 
   /** See {@link Action.EndSelfFence}. */
-  default void endSelfFence() {}
+  void endSelfFence();
 
   /** The daemon is about to exit and must not disarm the watchdog. */
-  default void keepWatchdogArmed() {}
+  void keepWatchdogArmed();
 
   /** See {@link Action.StorePeerGenerations}. */
-  default void storePeerGenerations(SortedMap<NodeName, Generation> generations) {}
+  void storePeerGenerations(SortedMap<NodeName, Generation> generations);
 
   /** The generations last stored by this daemon or a previous one. */
-  default SortedMap<NodeName, Generation> storedPeerGenerations() {
-    return new TreeMap<>();
-  }
+  SortedMap<NodeName, Generation> storedPeerGenerations();
 
   /** See {@link Action.StoreAdminState}. */
-  default void storeAdminState(AdminState state) {}
+  void storeAdminState(AdminState state);
 
   /** The state last stored, with the elapsed time subtracted from its timed settings. */
-  default AdminState storedAdminState() {
-    return AdminState.NONE;
-  }
+  AdminState storedAdminState();
 
   /** See {@link Action.StoreNewerChange}. */
-  default void storeNewerChange(Optional<NewerChange> change) {}
+  void storeNewerChange(Optional<NewerChange> change);
 
   /** The change last stored by this daemon or a previous one. */
-  default Optional<NewerChange> storedNewerChange() {
-    return Optional.empty();
-  }
+  Optional<NewerChange> storedNewerChange();
 
   /** See {@link Action.StoreTakeoverWait}. */
-  default void storeTakeoverWait(TakeoverWaits waits) {}
+  void storeTakeoverWait(TakeoverWaits waits);
 
   /** The wait that a former daemon has stored. */
-  default TakeoverWaits storedTakeoverWait() {
-    return TakeoverWaits.NONE;
-  }
+  TakeoverWaits storedTakeoverWait();
 
   /** See {@link Action.StoreMembers}. */
-  default void storeMembers(MemberState state, boolean promised) {}
+  void storeMembers(MemberState state, boolean promised);
 
   /** The state last stored by this daemon or a previous one. */
-  default MemberState storedMembers() {
-    return MemberState.NONE;
-  }
+  MemberState storedMembers();
 
   /** Keeps the state for the next daemon; a reboot discards it. */
-  default void storeRestartState(RestartState state) {}
+  void storeRestartState(RestartState state);
 
   /** Removes and returns the state that the directly preceding daemon has left. */
-  default Optional<RestartState> takeRestartState() {
-    return Optional.empty();
-  }
+  Optional<RestartState> takeRestartState();
 
   /** Reboots this host immediately, without stopping resources. */
   void reboot(String reason);
@@ -150,12 +138,10 @@ public interface Effects {
   AddressEffects addressEffects();
 
   /** The membership table after each heartbeat; not to be kept or read on other threads. */
-  default void observePeers(List<Peer> peers) {}
+  void observePeers(List<Peer> peers);
 
   /** The host's own heartbeat fields, sent in addition to those of the core. */
-  default List<Message.Text> extraHeartbeatFields() {
-    return List.of();
-  }
+  List<Message.Text> extraHeartbeatFields();
 
   /** This node has joined the cluster; called once per generation. */
   void onJoined();
@@ -173,16 +159,16 @@ public interface Effects {
    * @param message evaluated only if a client is listening
    * @param changed false for messages that only clients which subscribed to everything receive
    */
-  default void notifyClients(Supplier<List<Field>> message, boolean changed) {}
+  void notifyClients(Supplier<List<Field>> message, boolean changed);
 
   /** Runs the notify commands for this node's new role in a group. */
-  default void notifyRole(Action.NotifyRole role) {}
+  void notifyRole(Action.NotifyRole role);
 
   /** Observes a step of the core, before its actions are performed. */
-  default void onStep(Moment now, Event input, List<StateChange> changes, List<Action> actions) {}
+  void onStep(Moment now, Event input, List<StateChange> changes, List<Action> actions);
 
   /** Handles a peer's message from {@link Engine#sendOutOfBand}; it may be a replay. */
-  default void onOutOfBandMessage(Message message) {}
+  void onOutOfBandMessage(Message message);
 
   void replyToOperator(RequestId request, boolean accepted, String text);
 

@@ -1,5 +1,7 @@
 package heartbeat4j.daemon.engine;
 
+import heartbeat4j.protocol.membership.Peer;
+import heartbeat4j.protocol.membership.RestartState;
 import heartbeat4j.protocol.model.Generation;
 import heartbeat4j.protocol.model.LinkName;
 import heartbeat4j.protocol.model.Moment;
@@ -7,18 +9,27 @@ import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.Notice;
 import heartbeat4j.protocol.model.message.Message;
 import heartbeat4j.protocol.model.resource.AddressArgument;
+import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.resource.JobId;
 import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.model.resource.ScriptResult;
 import heartbeat4j.protocol.model.resource.Verb;
 import heartbeat4j.protocol.model.step.Action;
+import heartbeat4j.protocol.model.step.AdminState;
+import heartbeat4j.protocol.model.step.Event;
 import heartbeat4j.protocol.model.step.FenceId;
 import heartbeat4j.protocol.model.step.FenceResult;
+import heartbeat4j.protocol.model.step.MemberState;
+import heartbeat4j.protocol.model.step.NewerChange;
 import heartbeat4j.protocol.model.step.RequestId;
+import heartbeat4j.protocol.model.step.StateChange;
+import heartbeat4j.protocol.model.step.TakeoverWaits;
 import heartbeat4j.protocol.resources.address.AddressAction;
 import heartbeat4j.protocol.resources.address.AddressEvent;
 import heartbeat4j.protocol.resources.address.ProbeResult;
 import heartbeat4j.protocol.resources.address.Vip;
+import heartbeat4j.protocol.wire.Field;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -26,6 +37,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Queue;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -189,4 +202,99 @@ final class RehearsalHost implements Effects, AddressEffects {
 
   @Override
   public void exit(String reason) {}
+
+  @Override
+  public void transmitToUnlisted(LinkName link, String address, byte[] packet) {}
+
+  @Override
+  public void transmitSerial(byte[] body, boolean heartbeat, boolean background) {}
+
+  @Override
+  public void abortScript(JobId job) {}
+
+  @Override
+  public void markGroupHeld(Group line) {}
+
+  @Override
+  public void expectTakeover(List<GroupName> groups, Moment from) {}
+
+  @Override
+  public void expectHandover(List<GroupName> groups) {}
+
+  @Override
+  public void feedWatchdog(Action.FeedWatchdog feed) {}
+
+  @Override
+  public void endSelfFence() {}
+
+  @Override
+  public void keepWatchdogArmed() {}
+
+  @Override
+  public void storePeerGenerations(SortedMap<NodeName, Generation> generations) {}
+
+  @Override
+  public SortedMap<NodeName, Generation> storedPeerGenerations() {
+    return new TreeMap<>();
+  }
+
+  @Override
+  public void storeAdminState(AdminState state) {}
+
+  @Override
+  public AdminState storedAdminState() {
+    return AdminState.NONE;
+  }
+
+  @Override
+  public void storeNewerChange(Optional<NewerChange> change) {}
+
+  @Override
+  public Optional<NewerChange> storedNewerChange() {
+    return Optional.empty();
+  }
+
+  @Override
+  public void storeTakeoverWait(TakeoverWaits waits) {}
+
+  @Override
+  public TakeoverWaits storedTakeoverWait() {
+    return TakeoverWaits.NONE;
+  }
+
+  @Override
+  public void storeMembers(MemberState state, boolean promised) {}
+
+  @Override
+  public MemberState storedMembers() {
+    return MemberState.NONE;
+  }
+
+  @Override
+  public void storeRestartState(RestartState state) {}
+
+  @Override
+  public Optional<RestartState> takeRestartState() {
+    return Optional.empty();
+  }
+
+  @Override
+  public void observePeers(List<Peer> peers) {}
+
+  @Override
+  public List<Message.Text> extraHeartbeatFields() {
+    return List.of();
+  }
+
+  @Override
+  public void notifyClients(Supplier<List<Field>> message, boolean changed) {}
+
+  @Override
+  public void notifyRole(Action.NotifyRole role) {}
+
+  @Override
+  public void onStep(Moment now, Event input, List<StateChange> changes, List<Action> actions) {}
+
+  @Override
+  public void onOutOfBandMessage(Message message) {}
 }
