@@ -549,10 +549,7 @@ public final class Node implements ClusterView {
         forwardToOwnership(peer, message, Acknowledgement.NONE);
       }
       case Body.CannotRetransmit(long sequence, _) -> peer.receiveWindow().stopRequesting(sequence);
-      case Body.ClearRequest request -> {
-        clusterClear.onRequest(policy.get(), peer, request);
-        forwardToOwnership(peer, message, Acknowledgement.NONE);
-      }
+      case Body.ClearRequest request -> clusterClear.onRequest(policy.get(), peer, request);
       case Body.ClearAnswer answer -> clusterClear.onAnswer(peer, answer);
       case Body.RequestNodes _ -> transmitter.sendTo(peer, roster.nodeListReply());
       case Body.ClientQuery query ->

@@ -260,7 +260,6 @@ public final class VotingOwnership implements OwnershipProtocol {
         moves.onMoveRequested(now, phase(), member.name(), request);
         dirtyGroups.markAll();
       }
-      case Body.ClearRequest _ -> dirtyGroups.markAll();
       case Body.TakeoverRequest(String scope) -> onTakeoverRequested(scope);
       case Body.ShutdownDone _ -> onShutdownNotice(member);
       case Body.Ack _,
@@ -277,6 +276,7 @@ public final class VotingOwnership implements OwnershipProtocol {
           Body.GroupRequestAnswer _,
           Body.ClientQuery _,
           Body.ClientAnswer _,
+          Body.ClearRequest _,
           Body.ClearAnswer _,
           Body.Custom _,
           Body.Unreadable _ -> {}
@@ -463,6 +463,9 @@ public final class VotingOwnership implements OwnershipProtocol {
   private void runElection() {
     if (!context.placementFactory().allowsIncrementalEvaluation()) {
       dirtyGroups.markAll();
+    }
+    for (GroupName cleared : resources.takeClearedGroups()) {
+      candidacies.find(cleared).ifPresent(it -> dirtyGroups.mark(List.of(it.name())));
     }
     boolean evaluateAll =
         dirtyGroups.beginFullEvaluationIfDue(

@@ -41,6 +41,7 @@ public final class ResourceTable implements LocalResources {
   private final TreeSet<GroupName> removedGroups = new TreeSet<>();
   private final TreeSet<GroupName> onHold = new TreeSet<>();
   private final TreeSet<GroupName> contestedRemovedGroups = new TreeSet<>();
+  private final TreeSet<GroupName> clearedGroups = new TreeSet<>();
   private final Outbox outbox;
   private final SharedResources shared;
   private final SharedRestarts sharedRestarts = new SharedRestarts(runners);
@@ -499,11 +500,24 @@ public final class ResourceTable implements LocalResources {
   /** Clears a group's failures on this node; refused if there is no such group. */
   public CommandResult clearFailures(GroupName name) {
     findRunner(name).ifPresent(GroupRunner::clearFailures);
-    regrouping.configuredResources(name).forEach(records::clearStartFailure);
+    for (Resource resource : regrouping.configuredResources(name)) {
+      records.clearStartFailure(resource);
+      clearedGroups.addAll(records.of(resource).lines());
+    }
     strayChecks.clearStrays(regrouping.configuredResources(name));
     return runners.containsKey(name)
         ? CommandResult.accepted()
         : CommandResult.refused(name.notFoundMessage(runners.keySet()));
+  }
+
+  /**
+   * The groups that {@link #clearFailures} has affected since the last call, including those that
+   * share a resource with a cleared one. Their ownership must be evaluated again.
+   */
+  public List<GroupName> takeClearedGroups() {
+    List<GroupName> groups = List.copyOf(clearedGroups);
+    clearedGroups.clear();
+    return groups;
   }
 
   /** Whether an operator has cleared the group since its last start here. */
