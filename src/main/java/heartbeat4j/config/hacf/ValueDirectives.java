@@ -56,8 +56,6 @@ final class ValueDirectives {
   void parseValue(Place place, Directive directive, String value) {
     switch (directive) {
       case DEADTIME, DEADPING, INITDEAD, FENCE_DELAY -> parseTime(place, directive, value, 0);
-      case KEEPALIVE, WARNTIME, CONN_LOGD_TIME, SCRIPT_TIMEOUT ->
-          parseTime(place, directive, value, 1);
       case ADDRESS_PROBE ->
           parseTimeOrOff(place, directive, value, 1, AddressRules.PROBE_MAX.toMillis());
       case ANNOUNCE_REFRESH ->
@@ -73,12 +71,6 @@ final class ValueDirectives {
       case RTPRIO -> parseNumber(place, directive, value, 1, 99);
       case COMPRESSION_THRESHOLD, MAX_REXMIT_DELAY, MEMRESERVE ->
           parseNumber(place, directive, value, 1, Integer.MAX_VALUE);
-      case REALTIME, USE_LOGD, LOG_BADPACK, SYSLOGMSGFMT, COREDUMPS ->
-          parseBoolean(place, directive, value);
-      case USE_APPHBD, TRADITIONAL_COMPRESSION, WAIT_FOR_ALL ->
-          parseBoolean(place, directive, value);
-      case RECORD_CONFIG_CHANGES, RECORD_PENGINE_INPUTS, ENABLE_CONFIG_WRITES ->
-          parseBoolean(place, directive, value);
       case CRMD_SPAWNS_PENGINE -> parseSpawnsPengine(place, directive, value);
       case LOGFACILITY -> checkOneOf(place, directive, value, FACILITIES);
       case HBGENMETHOD -> checkOneOf(place, directive, value, List.of("file", "time"));
@@ -102,7 +94,17 @@ final class ValueDirectives {
       case NODE -> parseNode(place, value);
       case ENV -> parseEnv(place, value);
       case BCAST, SERIAL, PING, PING6 -> media.parseValue(place, directive, value);
-      default -> throw new IllegalStateException("directive " + directive + " has no rule");
+      default -> parseBySyntax(place, directive, value);
+    }
+  }
+
+  /** A boolean or a positive time needs no rule of its own. */
+  private void parseBySyntax(Place place, Directive directive, String value) {
+    switch (directive.syntax()) {
+      case BOOLEAN -> parseBoolean(place, directive, value);
+      case TIME -> parseTime(place, directive, value, 1);
+      case TEXT, NUMBER, LIST, LINE ->
+          throw new IllegalStateException("directive " + directive + " has no rule");
     }
   }
 

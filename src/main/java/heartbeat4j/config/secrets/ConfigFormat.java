@@ -147,28 +147,27 @@ public enum ConfigFormat {
       }
       return;
     }
-    switch (directive.get()) {
-      case STONITH_HOST -> {
+    switch (directive.get().secrets()) {
+      case DEVICE_PARAMETERS -> {
         if (!comment || line.matcher(STONITH_HOST).lookingAt()) {
           scanner.scanStonithParameters(line.afterWords(3));
         }
       }
-      case STONITH -> scanner.scanArguments(line.afterWords(2));
-      case FENCE_AGENT ->
+      case DEVICE_FILE -> scanner.scanArguments(line.afterWords(2));
+      case AGENT_OPTIONS ->
           line.afterWords(1).words().stream()
               .filter(word -> !word.text().matches("fence_\\w+"))
               .forEach(scanner::scanArgument);
-      case ENV, METRICS -> scanner.scanArguments(line.afterWords(1));
-      case MONITOR -> {
+      case ARGUMENTS -> scanner.scanArguments(line.afterWords(1));
+      case MONITOR_OPTIONS -> {
         boolean named = !line.afterWords(1).text().matches("(?s)\\w+=.*");
         scanMonitor(line.afterWords(named ? 2 : 1), scanner);
         scanGroup(line, scanner);
       }
-      case GROUP_NAME, RESOURCE_TIMEOUT -> scanGroup(line, scanner);
-      case TRACK_SCRIPT, RESPAWN, FAILFAST -> scanner.scanCommand(line.afterWords(2));
-      case FENCE_COMMAND, NOTIFY, NOTIFY_MASTER, NOTIFY_BACKUP, NOTIFY_FAULT, NOTIFY_STOP ->
-          scanner.scanCommand(line.afterWords(1));
-      default -> scanJoinedDirective(line.afterWords(1), scanner, comment);
+      case RESOURCE -> scanGroup(line, scanner);
+      case NAME_AND_COMMAND -> scanner.scanCommand(line.afterWords(2));
+      case COMMAND -> scanner.scanCommand(line.afterWords(1));
+      case PUBLIC -> scanJoinedDirective(line.afterWords(1), scanner, comment);
     }
   }
 

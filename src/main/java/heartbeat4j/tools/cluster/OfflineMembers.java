@@ -2,6 +2,7 @@ package heartbeat4j.tools.cluster;
 
 import heartbeat4j.config.ConfigFiles;
 import heartbeat4j.config.model.Directive;
+import heartbeat4j.config.model.Directive.Agreement;
 import heartbeat4j.tools.agent.AppliedFiles;
 import heartbeat4j.tools.agent.DaemonView;
 import heartbeat4j.tools.agent.NodeFile;
@@ -9,6 +10,7 @@ import heartbeat4j.tools.agent.NodeFiles;
 import heartbeat4j.tools.remote.NodeException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,81 +27,6 @@ import java.util.stream.Stream;
  */
 record OfflineMembers(
     Coordinator coordinator, List<ClusterNode> nodes, Map<String, NodeException> failures) {
-  /** The directives of ha.cf on which a returning node must agree with the others. */
-  private enum SharedSettings {
-    MEMBERS(
-        "would count the votes differently",
-        Directive.NODE,
-        Directive.WITNESS,
-        Directive.QUORUM,
-        Directive.TIEBREAKER),
-    FENCING(
-        "would fence, and expect to be fenced, by other rules",
-        Directive.STONITH,
-        Directive.STONITH_HOST,
-        Directive.FENCE_COMMAND,
-        Directive.FENCE_AGENT,
-        Directive.FENCE_DELAY,
-        Directive.WAIT_FOR_ALL,
-        Directive.SELF_FENCE,
-        Directive.WATCHDOG,
-        Directive.ON_STOP_FAILURE),
-    LINKS(
-        "might exchange no heartbeats with the others, and take over their groups",
-        Directive.UDPPORT,
-        Directive.BCAST,
-        Directive.UDP,
-        Directive.UCAST,
-        Directive.UCAST6,
-        Directive.MCAST,
-        Directive.MCAST6,
-        Directive.SERIAL,
-        Directive.BAUD,
-        Directive.UUIDFROM,
-        Directive.HBGENMETHOD),
-    TIMING(
-        "might declare a live node dead, or be declared dead",
-        Directive.KEEPALIVE,
-        Directive.DEADTIME,
-        Directive.INITDEAD,
-        Directive.ADDRESS_LEASE),
-    PLACEMENT(
-        "could separate groups that must stay together, or stop running groups to reunite them",
-        Directive.GROUPS_MOVE),
-    FAILBACK(
-        "would move the groups by other rules", Directive.AUTO_FAILBACK, Directive.NICE_FAILBACK);
-
-    private final String consequence;
-
-    /** Separated by spaces. */
-    private final String keywords;
-
-    SharedSettings(String consequence, Directive... directives) {
-      this.consequence = consequence;
-      keywords = Stream.of(directives).map(Directive::keyword).collect(Collectors.joining(" "));
-    }
-
-    /** The order of the lines counts too: udpport applies only to the links below it. */
-    Set<String> changedDirectives(HaCfText before, HaCfText after) {
-      List<List<String>> old = linesOf(before);
-      List<List<String>> changed = linesOf(after);
-      if (old.equals(changed)) {
-        return Set.of();
-      }
-      boolean reordered = old.containsAll(changed) && changed.containsAll(old);
-      return Stream.concat(old.stream(), changed.stream())
-          .filter(it -> reordered || old.contains(it) != changed.contains(it))
-          .map(List::getFirst)
-          .collect(Collectors.toCollection(TreeSet::new));
-    }
-
-    private List<List<String>> linesOf(HaCfText file) {
-      return file.select(it -> it.is(keywords.split(" "))).stream()
-          .map(HaCfText.Line::words)
-          .toList();
-    }
-  }
-
   boolean isEmpty() {
     return failures.isEmpty();
   }
@@ -261,9 +188,10 @@ record OfflineMembers(
       Map<String, NodeFile> before, Map<String, NodeFile> after) {
     List<String> objections = new ArrayList<>();
     String objection = "%s cannot change without the %s: on its return, such a node %s";
-    for (SharedSettings settings : SharedSettings.values()) {
+    for (Agreement subject : EnumSet.complementOf(EnumSet.of(Agreement.LOCAL))) {
       Set<String> changed =
-          settings.changedDirectives(
+          changedDirectives(
+              subject,
               HaCfText.of(before.get(ConfigFiles.HA_CF).text()),
               HaCfText.of(after.get(ConfigFiles.HA_CF).text()));
       if (!changed.isEmpty()) {
@@ -271,14 +199,16 @@ record OfflineMembers(
             objection.formatted(
                 String.join(" and ", changed) + " in ha.cf",
                 "offline " + names(),
-                settings.consequence));
+                consequenceOfDiffering(subject)));
       }
     }
     if (!KeyFile.parse(before.get(ConfigFiles.AUTHKEYS).text())
         .equals(KeyFile.parse(after.get(ConfigFiles.AUTHKEYS).text()))) {
       objections.add(
           objection.formatted(
-              "the keys in authkeys", "offline " + names(), SharedSettings.LINKS.consequence));
+              "the keys in authkeys",
+              "offline " + names(),
+              consequenceOfDiffering(Agreement.LINKS)));
     }
     return objections;
   }
@@ -329,5 +259,41 @@ record OfflineMembers(
 
   private String names() {
     return (failures.size() == 1 ? "node " : "nodes ") + String.join(", ", failures.keySet());
+  }
+
+  /** The order of the lines counts too: udpport applies only to the links below it. */
+  private static Set<String> changedDirectives(Agreement subject, HaCfText before, HaCfText after) {
+    List<List<String>> old = linesOf(subject, before);
+    List<List<String>> changed = linesOf(subject, after);
+    if (old.equals(changed)) {
+      return Set.of();
+    }
+    boolean reordered = old.containsAll(changed) && changed.containsAll(old);
+    return Stream.concat(old.stream(), changed.stream())
+        .filter(it -> reordered || old.contains(it) != changed.contains(it))
+        .map(List::getFirst)
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  private static List<List<String>> linesOf(Agreement subject, HaCfText file) {
+    String[] keywords =
+        Directive.all().stream()
+            .filter(it -> it.agreement() == subject)
+            .map(Directive::keyword)
+            .toArray(String[]::new);
+    return file.select(it -> it.is(keywords)).stream().map(HaCfText.Line::words).toList();
+  }
+
+  private static String consequenceOfDiffering(Agreement subject) {
+    return switch (subject) {
+      case MEMBERS -> "would count the votes differently";
+      case FENCING -> "would fence, and expect to be fenced, by other rules";
+      case LINKS -> "might exchange no heartbeats with the others, and take over their groups";
+      case TIMING -> "might declare a live node dead, or be declared dead";
+      case PLACEMENT ->
+          "could separate groups that must stay together, or stop running groups to reunite them";
+      case FAILBACK -> "would move the groups by other rules";
+      case LOCAL -> throw new IllegalArgumentException("the nodes may differ in local directives");
+    };
   }
 }
