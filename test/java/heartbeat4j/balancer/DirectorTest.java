@@ -1,6 +1,7 @@
 package heartbeat4j.balancer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.balancer.health.ServerHealthTrackerTest;
 import heartbeat4j.balancer.health.WeightOverride;
@@ -17,7 +18,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -39,6 +43,10 @@ class DirectorTest {
   @TempDir private Path directory;
 
   private DirectorContext context() {
+    return context(_ -> {});
+  }
+
+  private DirectorContext context(Consumer<String> reread) {
     return new DirectorContext(
         "alice",
         () -> new Moment(System.nanoTime()),
@@ -47,7 +55,7 @@ class DirectorTest {
         directory.resolve("settings"),
         directory.resolve("orders"),
         _ -> {},
-        _ -> {},
+        reread,
         new NoConnections());
   }
 
@@ -88,19 +96,26 @@ class DirectorTest {
 
   @Test
   void weightOverrideIsAnsweredWhileKernelAndDiskAreBusy() throws Exception {
-    // Writing to this FIFO blocks until it is read, which simulates a slow disk.
-    Path busy = directory.resolve("orders.new");
-    assertEquals(0, new ProcessBuilder("mkfifo", "" + busy).start().waitFor());
+    // The disk's thread hangs while it polls the file, which simulates a slow disk.
+    CountDownLatch diskBusy = new CountDownLatch(1);
+    Semaphore diskFree = new Semaphore(0);
+    Consumer<String> reread =
+        _ -> {
+          diskBusy.countDown();
+          diskFree.acquireUninterruptibly();
+          diskFree.release();
+        };
     Path end = directory.resolve("end");
     String silent = "while [ ! -e '" + end + "' ]; do sleep 0.05; done";
     Director director =
         new Director(
-            Map.of(NAME, ServerHealthTrackerTest.file(SERVICE)),
+            Map.of(NAME, ServerHealthTrackerTest.file("autoreload = yes\n" + SERVICE)),
             List.of(),
-            context(),
+            context(reread),
             new NftProcess(List.of("sh", "-c", silent)));
     try {
       var activation = director.activateFile(NAME);
+      assertTrue(diskBusy.await(ANSWER_SECONDS_MAX, TimeUnit.SECONDS));
       for (int weight : List.of(0, 7)) {
         WeightOverride override = new WeightOverride(weight, Moment.NEVER);
 
@@ -113,9 +128,10 @@ class DirectorTest {
         assertEquals(weight, weight(director));
       }
       assertEquals(false, activation.isDone(), "the kernel was busy all the time");
+      assertEquals(false, Files.exists(directory.resolve("orders")), "only the disk thread writes");
     } finally {
       Files.createFile(end);
-      Files.readAllBytes(busy);
+      diskFree.release();
       director.shutDown(true);
     }
   }

@@ -2,11 +2,11 @@ package heartbeat4j.balancer;
 
 import heartbeat4j.balancer.health.WeightOverride;
 import heartbeat4j.balancer.model.RealServer;
+import heartbeat4j.linux.DurableFile;
 import heartbeat4j.protocol.model.Moment;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -164,9 +164,7 @@ final class WeightOverrides {
 
   /** May be called on any thread. */
   void writeStateFile(List<String> stateLines) throws IOException {
-    Path temporary = file.resolveSibling(file.getFileName() + ".new");
-    Files.write(temporary, stateLines);
-    Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+    DurableFile.replaceLines(file, stateLines);
   }
 
   void loadStateFile(Moment now) throws IOException {

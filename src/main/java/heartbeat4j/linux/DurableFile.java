@@ -3,6 +3,7 @@ package heartbeat4j.linux;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -10,7 +11,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Collection;
 import java.util.Objects;
+import java.util.stream.Collectors;
 
 /** Replaces a small file atomically: a power failure leaves either the old or the new content. */
 public final class DurableFile {
@@ -32,6 +35,12 @@ public final class DurableFile {
     try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
       channel.force(true);
     }
+  }
+
+  /** As {@link #replace}, for lines of text in UTF-8. */
+  public static void replaceLines(Path file, Collection<String> lines) throws IOException {
+    String text = lines.stream().map(line -> line + "\n").collect(Collectors.joining());
+    replace(file, text.getBytes(StandardCharsets.UTF_8));
   }
 
   private static void writeAndSync(Path temporary, byte[] content) throws IOException {

@@ -1,10 +1,10 @@
 package heartbeat4j.balancer.ipvs;
 
+import heartbeat4j.linux.DurableFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Set;
@@ -57,9 +57,7 @@ final class OwnedNames {
     if (next.isEmpty()) {
       Files.deleteIfExists(file);
     } else {
-      Path temporary = file.resolveSibling(file.getFileName() + ".new");
-      Files.write(temporary, next);
-      Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+      DurableFile.replaceLines(file, next);
     }
     names = Collections.unmodifiableSet(next);
   }

@@ -5,12 +5,11 @@ import static heartbeat4j.protocol.model.Invariants.check;
 import heartbeat4j.balancer.model.Endpoint;
 import heartbeat4j.balancer.model.ServiceAddress;
 import heartbeat4j.balancer.model.VirtualService;
+import heartbeat4j.linux.DurableFile;
 import java.io.BufferedReader;
-import java.io.BufferedWriter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -160,18 +159,16 @@ final class ServerMarks {
 
   /** A line {@code NUMBER SERVICE} for each service, then {@code -> MARK ADDRESS PORT} lines. */
   void write(Path file) throws IOException {
-    Path next = file.resolveSibling(file.getFileName() + ".new");
-    try (BufferedWriter out = Files.newBufferedWriter(next)) {
-      for (var service : services.entrySet()) {
-        out.write(service.getValue().number() + " " + service.getKey() + "\n");
-        for (var server : service.getValue().marks().entrySet()) {
-          Endpoint endpoint = server.getKey();
-          String address = NftTable.formatAddress(endpoint.address());
-          out.write("-> " + server.getValue() + " " + address + " " + endpoint.port() + "\n");
-        }
+    List<String> lines = new ArrayList<>();
+    for (var service : services.entrySet()) {
+      lines.add(service.getValue().number() + " " + service.getKey());
+      for (var server : service.getValue().marks().entrySet()) {
+        Endpoint endpoint = server.getKey();
+        String address = NftTable.formatAddress(endpoint.address());
+        lines.add("-> " + server.getValue() + " " + address + " " + endpoint.port());
       }
     }
-    Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+    DurableFile.replaceLines(file, lines);
   }
 
   /** Reads what {@link #write} wrote. */
