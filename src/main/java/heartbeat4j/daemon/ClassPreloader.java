@@ -66,7 +66,7 @@ final class ClassPreloader {
   /** Starts loading in the background, in parallel with the rest of the startup. */
   static ClassPreloader start() {
     ClassPreloader preloader = new ClassPreloader();
-    Threads.start("provisions", preloader::loadDaemonClasses);
+    Threads.start("class preloader", preloader::loadDaemonClasses);
     return preloader;
   }
 

@@ -51,7 +51,7 @@ public final class ClStatus {
   ExitCode run(List<String> arguments) {
     // Even connect blocks if the daemon hangs, so use a thread that ends with the process.
     CompletableFuture<ExitCode> done = new CompletableFuture<>();
-    Threads.start("ask", () -> runAndComplete(done, arguments));
+    Threads.start("cl_status request", () -> runAndComplete(done, arguments));
     return done.completeOnTimeout(ExitCode.HUNG, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).join();
   }
 

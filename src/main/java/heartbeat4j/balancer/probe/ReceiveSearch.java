@@ -143,7 +143,7 @@ final class ReceiveSearch {
       throws IOException {
     sockets.budget().acquireSlot(Slot.STACK);
     try {
-      Threads.start(Threads.unstarted("deep-match", STACK_BYTES, match));
+      Threads.start(Threads.unstarted("receive pattern match", STACK_BYTES, match));
       return match.get();
     } catch (InterruptedException _) {
       match.cancel(true);

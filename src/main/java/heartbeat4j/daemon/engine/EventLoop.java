@@ -73,7 +73,7 @@ public final class EventLoop<E extends EventLoop.Driven> {
    */
   public void postWithoutBlocking(Consumer<E> event) {
     if (!queue.offer(event)) {
-      Threads.start("post", () -> post(event));
+      Threads.start("event queue overflow", () -> post(event));
     }
   }
 

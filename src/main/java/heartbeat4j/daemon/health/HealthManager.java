@@ -167,7 +167,7 @@ public final class HealthManager implements AutoCloseable {
             lookupPending.set(false);
             lookUpAndRecordInterfaces(addresses);
           };
-      Threads.runAfter(delay, () -> Threads.start("places of addresses", lookup));
+      Threads.runAfter(delay, () -> Threads.start("address interface lookup", lookup));
     }
   }
 

@@ -93,7 +93,7 @@ public final class DirectorManager implements AutoCloseable {
    * Reads the files one at a time, and may block on disk or DNS. Once the load balancer runs,
    * operations that need neither bypass this thread.
    */
-  private final ExecutorService fileReader = Threads.serial("director-desk");
+  private final ExecutorService fileReader = Threads.serial("director-config-reader");
 
   private final ScheduledExecutorService timer =
       Threads.scheduler(Threads.factory("director-check"));

@@ -95,7 +95,7 @@ final class AnnouncementScheduler implements AutoCloseable {
   AnnouncementScheduler(Inputs inputs, ThreadFactory threads) {
     this.inputs = inputs;
     this.checkPool =
-        Threads.pool(Threads.factory("neighbour question"), CHECK_THREADS_MAX)
+        Threads.pool(Threads.factory("neighbour solicitation"), CHECK_THREADS_MAX)
             .withIdleTimeout(Duration.ofSeconds(1));
     this.executor = Threads.scheduler(threads);
   }
