@@ -4,7 +4,7 @@ import heartbeat4j.balancer.health.ServerNotifications.Notification;
 import heartbeat4j.balancer.health.ServiceEvent;
 import heartbeat4j.balancer.model.ServiceAddress;
 import heartbeat4j.balancer.model.VirtualService;
-import heartbeat4j.balancer.model.VirtualService.QuorumCommands;
+import heartbeat4j.balancer.model.VirtualService.NotifyCommands;
 import heartbeat4j.balancer.runtime.DirectorLog;
 import heartbeat4j.balancer.runtime.ProgramRunner;
 import heartbeat4j.linux.threads.Threads;
@@ -56,7 +56,7 @@ final class ServiceCommands implements AutoCloseable {
     service
         .fallbackCommand()
         .ifPresent(command -> runFallbackCommand(command, service, event.warning()));
-    QuorumCommands commands = service.quorumCommands();
+    NotifyCommands commands = service.quorumCommands();
     (event.warning() ? commands.down() : commands.up())
         .ifPresent(c -> runInBackground(c, List.of()));
   }
@@ -139,7 +139,7 @@ final class ServiceCommands implements AutoCloseable {
     }
     up.stream()
         .map(VirtualService::quorumCommands)
-        .filter(QuorumCommands::downOnShutdown)
+        .filter(NotifyCommands::downOnShutdown)
         .flatMap(commands -> commands.down().stream())
         .forEach(command -> runInBackground(command, List.of()));
   }

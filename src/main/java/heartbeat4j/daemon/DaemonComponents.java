@@ -444,11 +444,6 @@ final class DaemonComponents implements LinkListener {
     return new TreeMap<>(context.configuration().parameters());
   }
 
-  /** The packets dropped since startup, by reason. */
-  Counters dropCounters() {
-    return counters;
-  }
-
   /** The packet counters of each link. */
   private Map<String, SortedMap<String, Long>> packetCountsByLink() {
     Map<String, SortedMap<String, Long>> all = new TreeMap<>();

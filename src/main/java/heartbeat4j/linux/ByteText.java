@@ -3,6 +3,7 @@ package heartbeat4j.linux;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import heartbeat4j.protocol.model.ShellWords;
 import java.net.URI;
 import java.net.URLDecoder;
 import java.nio.file.Path;
@@ -55,7 +56,7 @@ public final class ByteText {
   public static String toShellWords(Collection<String> words) {
     return words.stream()
         .map(word -> new String(toBytes(word), ISO_8859_1))
-        .map(word -> "'" + word.replace("'", "'\\''") + "'")
+        .map(ShellWords::quote)
         .collect(Collectors.joining(" "));
   }
 

@@ -12,7 +12,6 @@ import heartbeat4j.balancer.model.ServiceAddress.Protocol;
 import heartbeat4j.balancer.model.VirtualService;
 import heartbeat4j.balancer.model.VirtualService.Fallback;
 import heartbeat4j.balancer.model.VirtualService.NotifyCommands;
-import heartbeat4j.balancer.model.VirtualService.QuorumCommands;
 import heartbeat4j.config.diagnostics.Problems;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -198,7 +197,7 @@ final class ServiceAssembler {
             booleanSetting(section, "passive", false),
             quorum,
             hysteresis,
-            new QuorumCommands(
+            new NotifyCommands(
                 section.directiveValue("quorum_up"),
                 section.directiveValue("quorum_down"),
                 booleanSetting(section, "omega", false)),

@@ -32,7 +32,7 @@ public record VirtualService(
     boolean passive,
     int quorum,
     int hysteresis,
-    QuorumCommands quorumCommands,
+    NotifyCommands quorumCommands,
     NotifyCommands notifyCommands,
     boolean failover,
     boolean cleanStop,
@@ -50,17 +50,10 @@ public record VirtualService(
   }
 
   /**
-   * The commands that run when the service gains or loses quorum.
+   * The commands that run when the service gains or loses quorum, or a real server recovers or
+   * fails.
    *
-   * @param downOnShutdown whether stopping the daemon counts as a loss of quorum (omega)
-   */
-  public record QuorumCommands(
-      Optional<String> up, Optional<String> down, boolean downOnShutdown) {}
-
-  /**
-   * The commands that run when a real server recovers or fails.
-   *
-   * @param downOnShutdown whether stopping the daemon counts as a failure (omega)
+   * @param downOnShutdown whether stopping the daemon runs the down command (omega)
    */
   public record NotifyCommands(Optional<String> up, Optional<String> down, boolean downOnShutdown) {
     public boolean isEmpty() {

@@ -1,5 +1,7 @@
 package heartbeat4j.config.explain;
 
+import static heartbeat4j.config.model.ConfigText.formatDuration;
+
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.Configuration;
 import heartbeat4j.config.model.FenceMethod;
@@ -13,7 +15,6 @@ import heartbeat4j.protocol.model.policy.Timing;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupLabels;
 import heartbeat4j.protocol.model.resource.Resource;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -125,9 +126,5 @@ public final class ConfigSummary {
     return "monitor "
         + monitor.resource().map(Resource::text).orElse(monitor.group().text())
         + HealthExplanation.applicationOption(monitor, health).map(it -> " " + it).orElse("");
-  }
-
-  private static String formatDuration(Duration time) {
-    return ConfigText.formatDuration(time.toMillis());
   }
 }

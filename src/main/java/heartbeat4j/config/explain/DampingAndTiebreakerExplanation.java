@@ -1,6 +1,7 @@
 package heartbeat4j.config.explain;
 
-import heartbeat4j.config.model.ConfigText;
+import static heartbeat4j.config.model.ConfigText.formatDuration;
+
 import heartbeat4j.config.model.Configuration;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.policy.FlapLimit;
@@ -45,9 +46,5 @@ final class DampingAndTiebreakerExplanation {
             + " groups; if both do, both run all groups unless fencing or the address"
             + " conflict probe prevents it; if neither does, nothing runs; a Heartbeat"
             + " 3 node ignores the tie-breaker and does not stop");
-  }
-
-  private static String formatDuration(long millis) {
-    return ConfigText.formatDuration(millis);
   }
 }

@@ -1,5 +1,7 @@
 package heartbeat4j.config.explain;
 
+import static heartbeat4j.config.model.ConfigText.formatDuration;
+
 import heartbeat4j.config.model.AgentTimeouts;
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.Configuration;
@@ -184,10 +186,6 @@ public final class Explanation {
     }
     boolean derived = directive == Directive.WARNTIME || directive == Directive.INITDEAD;
     return derived ? " (from deadtime)" : " (default)";
-  }
-
-  private static String formatDuration(Duration duration) {
-    return ConfigText.formatDuration(duration.toMillis());
   }
 
   private String describeFailback() {

@@ -1,5 +1,7 @@
 package heartbeat4j.config.explain;
 
+import static heartbeat4j.config.model.ConfigText.formatDuration;
+
 import heartbeat4j.config.model.AgentTimeouts;
 import heartbeat4j.config.model.ApplicationCheck;
 import heartbeat4j.config.model.ConfigText;
@@ -234,10 +236,6 @@ public final class HealthExplanation {
             : "as soon as its preferred node is back";
     return when
         + health.failbackWindow().map(hours -> ", between " + hours.description()).orElse("");
-  }
-
-  private static String formatDuration(Duration time) {
-    return ConfigText.formatDuration(time.toMillis());
   }
 
   private static String printable(String text) {

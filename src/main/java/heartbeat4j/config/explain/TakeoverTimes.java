@@ -53,7 +53,7 @@ final class TakeoverTimes {
   }
 
   String describeTakeover() {
-    String text = format(takeover()) + " after the owner's last heartbeat";
+    String text = ConfigText.formatDuration(takeover()) + " after the owner's last heartbeat";
     if (isFenced()) {
       return text + ", plus the time to fence it";
     }
@@ -75,15 +75,13 @@ final class TakeoverTimes {
       return "not limited by a takeover: an owner that is cut off "
           + (isFenced() ? "is fenced" : "keeps its services running");
     }
-    String text = format(stop().orElseThrow()) + " for the services of an owner that is cut off";
+    String text =
+        ConfigText.formatDuration(stop().orElseThrow())
+            + " for the services of an owner that is cut off";
     return policy.quorum().selfFence() ? "about " + text + "; then its watchdog resets it" : text;
   }
 
   private boolean isFenced() {
     return configuration.guarantee() == Guarantee.FENCING;
-  }
-
-  private static String format(Duration time) {
-    return ConfigText.formatDuration(time.toMillis());
   }
 }

@@ -4,7 +4,7 @@ import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.HostFacts;
 import heartbeat4j.config.model.HostFacts.Entry;
 import heartbeat4j.config.model.HostFacts.User;
-import heartbeat4j.config.syntax.CommandText;
+import heartbeat4j.protocol.model.ShellWords;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -186,7 +186,7 @@ public final class SafeProgram {
   }
 
   private static String shellQuoted(String path) {
-    return ConfigText.printable(CommandText.quotedForShell(path));
+    return ConfigText.printable(ShellWords.quoteProgram(path));
   }
 
   private void checkFileTypeAndMode(Entry file, boolean executed) {

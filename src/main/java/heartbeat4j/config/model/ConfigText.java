@@ -1,6 +1,7 @@
 package heartbeat4j.config.model;
 
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -205,6 +206,10 @@ public final class ConfigText {
   /** A duration in seconds or, below one second, in milliseconds. */
   public static String formatDuration(long millis) {
     return isShownInMillis(millis) ? millis + " ms" : inSeconds(millis) + " s";
+  }
+
+  public static String formatDuration(Duration time) {
+    return formatDuration(time.toMillis());
   }
 
   /** {@code 2 to 3 s}, or {@code 500 ms to 1 s}. */

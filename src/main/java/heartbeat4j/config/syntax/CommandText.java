@@ -1,5 +1,6 @@
 package heartbeat4j.config.syntax;
 
+import heartbeat4j.protocol.model.ShellWords;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -55,12 +56,7 @@ public record CommandText(String text, String program, String tail, List<String>
   }
 
   public CommandText withProgram(String path) {
-    return new CommandText(quotedForShell(path) + tail, path, tail, arguments);
-  }
-
-  /** Quotes a path as one shell word. */
-  public static String quotedForShell(String path) {
-    return path.matches("[A-Za-z0-9_./+:@%-]+") ? path : "'" + path.replace("'", "'\\''") + "'";
+    return new CommandText(ShellWords.quoteProgram(path) + tail, path, tail, arguments);
   }
 
   /** Splits words as a shell does, and rejects operators that start a second command. */

@@ -7,6 +7,7 @@ import heartbeat4j.config.model.AgentAdapter;
 import heartbeat4j.config.model.HostFacts;
 import heartbeat4j.daemon.control.RuntimePaths;
 import heartbeat4j.linux.process.ScriptEnvironment;
+import heartbeat4j.protocol.model.ShellWords;
 import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.model.resource.ResourceStatus;
 import heartbeat4j.tools.agent.Systemctl.Unit;

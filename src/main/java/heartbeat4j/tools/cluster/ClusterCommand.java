@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.linux.threads.Threads;
 import heartbeat4j.protocol.model.NodeName;
-import heartbeat4j.tools.agent.ShellWords;
+import heartbeat4j.protocol.model.ShellWords;
 import heartbeat4j.tools.common.ExitCode;
 import heartbeat4j.tools.remote.NodeException;
 import heartbeat4j.tools.remote.SshConnector;

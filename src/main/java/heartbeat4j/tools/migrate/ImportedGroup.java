@@ -2,7 +2,6 @@ package heartbeat4j.tools.migrate;
 
 import heartbeat4j.tools.migrate.keepalived.VirtualRoute;
 import heartbeat4j.tools.migrate.keepalived.VrrpInstance;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -35,14 +34,6 @@ record ImportedGroup(
   /** The name of the sync group, or else of the instance. */
   String keepalivedName() {
     return syncGroup.orElse(firstInstance()).name;
-  }
-
-  /** The sync group, where there is one, and its instances. */
-  List<VrrpInstance> allInstances() {
-    List<VrrpInstance> all = new ArrayList<>();
-    syncGroup.ifPresent(all::add);
-    all.addAll(members);
-    return all;
   }
 
   /** The name by which ha.cf directives refer to the group. */

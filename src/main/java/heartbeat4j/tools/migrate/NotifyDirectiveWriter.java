@@ -1,9 +1,9 @@
 package heartbeat4j.tools.migrate;
 
 import heartbeat4j.config.diagnostics.SourcePosition;
+import heartbeat4j.protocol.model.ShellWords;
 import heartbeat4j.tools.migrate.keepalived.KeepalivedConfig;
 import heartbeat4j.tools.migrate.keepalived.NotifyCommand;
-import heartbeat4j.tools.migrate.keepalived.ShellText;
 import heartbeat4j.tools.migrate.keepalived.TrackReference;
 import heartbeat4j.tools.migrate.keepalived.TrackedItem;
 import heartbeat4j.tools.migrate.keepalived.VrrpInstance;
@@ -125,7 +125,7 @@ final class NotifyDirectiveWriter {
     for (String role : ROLES) {
       String state = role.toUpperCase(Locale.ROOT);
       String arguments =
-          "%s %s %s %d".formatted(kind, ShellText.quote(instance.name), state, priority);
+          "%s %s %s %d".formatted(kind, ShellWords.quoteArgument(instance.name), state, priority);
       String command = notifyCommand.command() + " " + arguments;
       addLine(notifyCommand.place(), importedGroup, "notify_" + role, options + " " + command);
     }
@@ -167,8 +167,8 @@ final class NotifyDirectiveWriter {
           wanted ? "smtp_server" : "smtp_alert");
       return;
     }
-    String recipients = ShellText.quote(String.join(",", host.globals.mailTo));
-    String title = ShellText.quote(importedGroup.keepalivedName());
+    String recipients = ShellWords.quoteArgument(String.join(",", host.globals.mailTo));
+    String title = ShellWords.quoteArgument(importedGroup.keepalivedName());
     addLine(
         place,
         importedGroup,

@@ -2,6 +2,7 @@ package heartbeat4j.tools.status;
 
 import heartbeat4j.daemon.control.ControlResult;
 import heartbeat4j.daemon.control.status.StatusJson;
+import heartbeat4j.protocol.model.ControlCharacters;
 import heartbeat4j.protocol.model.status.ClusterCounts;
 import heartbeat4j.protocol.model.status.StatusDocument;
 import heartbeat4j.protocol.model.status.StatusDocument.GroupView;
@@ -90,6 +91,6 @@ record NagiosResult(ExitCode code, String line) {
    * start the performance data.
    */
   private static String sanitize(String text) {
-    return TextLayout.shorten(TextLayout.controlsToSpaces(text).replace('|', '/'), TEXT_CHARS_MAX);
+    return TextLayout.shorten(ControlCharacters.toSpaces(text).replace('|', '/'), TEXT_CHARS_MAX);
   }
 }

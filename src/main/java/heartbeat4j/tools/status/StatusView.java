@@ -1,5 +1,6 @@
 package heartbeat4j.tools.status;
 
+import heartbeat4j.protocol.model.ControlCharacters;
 import heartbeat4j.protocol.model.status.LinkStatus;
 import heartbeat4j.protocol.model.status.OpenEnum;
 import heartbeat4j.protocol.model.status.StatusDocument;
@@ -245,9 +246,9 @@ public record StatusView(StatusDocument document, boolean coloured) {
         indent
             + formatAgo(decision.agoMillis())
             + ": "
-            + TextLayout.controlsToSpaces(decision.text()));
+            + ControlCharacters.toSpaces(decision.text()));
     if (!decision.reason().isEmpty()) {
-      lines.add(indent + "  why: " + TextLayout.controlsToSpaces(decision.reason()));
+      lines.add(indent + "  why: " + ControlCharacters.toSpaces(decision.reason()));
     }
   }
 

@@ -1,5 +1,6 @@
 package heartbeat4j.tools.status;
 
+import heartbeat4j.protocol.model.ControlCharacters;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.StringTokenizer;
@@ -26,7 +27,7 @@ final class TextLayout {
     List<String> lines = new ArrayList<>();
     StringBuilder line = new StringBuilder(firstIndent);
     boolean empty = true;
-    for (StringTokenizer words = new StringTokenizer(controlsToSpaces(text));
+    for (StringTokenizer words = new StringTokenizer(ControlCharacters.toSpaces(text));
         words.hasMoreTokens(); ) {
       String word = words.nextToken();
       if (!empty && line.length() + 1 + word.length() > WIDTH) {
@@ -39,17 +40,6 @@ final class TextLayout {
     }
     lines.add(line.toString());
     return lines;
-  }
-
-  /** Replaces control characters, which script output may contain, by spaces. */
-  static String controlsToSpaces(String text) {
-    char[] characters = text.toCharArray();
-    for (int i = 0; i < characters.length; i++) {
-      if (Character.isISOControl(characters[i])) {
-        characters[i] = ' ';
-      }
-    }
-    return new String(characters);
   }
 
   /** Omits whole words from the middle of a message, so that no name or address is cut. */

@@ -1,6 +1,7 @@
 package heartbeat4j.tools.migrate.keepalived;
 
 import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.protocol.model.ShellWords;
 import heartbeat4j.tools.migrate.syntax.Lexer;
 import heartbeat4j.tools.migrate.syntax.Preprocessor;
 import heartbeat4j.tools.migrate.syntax.Remarks;
@@ -253,6 +254,8 @@ final class CommandReader {
     }
     boolean looksLikeOption = command.words().stream().anyMatch(it -> it.matches(OPTION));
     return Optional.of(
-        looksLikeOption ? "sh -c " + ShellText.quote("exec " + text + " \"$@\"") + " sh" : text);
+        looksLikeOption
+            ? "sh -c " + ShellWords.quoteArgument("exec " + text + " \"$@\"") + " sh"
+            : text);
   }
 }

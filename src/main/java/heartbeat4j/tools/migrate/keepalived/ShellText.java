@@ -1,5 +1,6 @@
 package heartbeat4j.tools.migrate.keepalived;
 
+import heartbeat4j.protocol.model.ShellWords;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -12,23 +13,18 @@ public final class ShellText {
     return name.replaceAll("[^\\w.:+-]", "-");
   }
 
-  /** Quotes a word unless a shell passes it on unchanged. */
-  public static String quote(String word) {
-    return word.matches("[\\w./+:@%=,!-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
-  }
-
   /** Returns one program with its arguments, for {@code exec}. */
   static String of(List<String> command) {
     String program = command.getFirst();
-    List<String> words = new ArrayList<>(command.stream().map(ShellText::quote).toList());
+    List<String> words = new ArrayList<>(command.stream().map(ShellWords::quoteArgument).toList());
     if (isRedirection(program)) {
       words.set(0, program);
       String shell = program.matches("</dev/(tcp|udp)/.*") ? "bash" : "sh";
-      return shell + " -c " + quote(String.join(" ", words));
+      return shell + " -c " + ShellWords.quoteArgument(String.join(" ", words));
     }
     // ha.cf would strip quotation marks that enclose the whole command.
     if (program.startsWith("/")) {
-      words.set(0, "/" + quote(program.substring(1)));
+      words.set(0, "/" + ShellWords.quoteArgument(program.substring(1)));
     }
     return String.join(" ", words);
   }
