@@ -112,7 +112,7 @@ public final class RunGenerator {
     }
     boolean earlierRelease = kind < 9;
     boolean switches = add(RunFeature.RELEASE_SWITCHES, kind >= 9 && kind < 17);
-    add(RunFeature.PING_NODES, earlierRelease || switches ? chance(2, 7) : kind < 33);
+    add(RunFeature.PING_NODES, (earlierRelease || switches) ? chance(2, 7) : kind < 33);
     return spec(
         Trial.PLACEMENT,
         pair(),

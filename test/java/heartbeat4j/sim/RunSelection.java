@@ -22,10 +22,12 @@ public record RunSelection(List<String> required, List<String> excluded) {
     RunSelection selection =
         ALL.with(options.getProperty("sim.with", ""))
             .without(options.getProperty("sim.without", ""));
-    if (options.getProperty("sim.row") instanceof String row) {
+    String row = options.getProperty("sim.row");
+    if (row != null) {
       selection = selection.with("row=" + row.toLowerCase(Locale.ROOT));
     }
-    if (options.getProperty("sim.nodes") instanceof String nodes) {
+    String nodes = options.getProperty("sim.nodes");
+    if (nodes != null) {
       selection = selection.with("nodes=" + nodes);
     }
     if (Boolean.parseBoolean(options.getProperty("sim.heartbeat"))) {
@@ -42,7 +44,8 @@ public record RunSelection(List<String> required, List<String> excluded) {
       Properties options, BiFunction<Long, RunSelection, RunSpec> generator) {
     long seed = Long.parseLong(options.getProperty("sim.seed"));
     RunSelection selection = of(options);
-    if (!(options.getProperty("sim.run") instanceof String text)) {
+    String text = options.getProperty("sim.run");
+    if (text == null) {
       return generator.apply(seed, selection);
     }
     RunSpec spec = RunSpec.parse(seed, text);
