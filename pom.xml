@@ -44,24 +44,28 @@
     <glibc.version>2.28</glibc.version>
     <!-- With -Pdeb: accept any JDK, for a package that is used only on the build host. -->
     <skipRuntimeCheck>false</skipRuntimeCheck>
-    <bouncycastle.version>1.86</bouncycastle.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <aaa4j.version>0.4.0</aaa4j.version>
-    <archunit.version>1.4.1</archunit.version>
-    <commonmark.version>0.27.0</commonmark.version>
+    <archunit.version>1.5.1</archunit.version>
+    <commonmark.version>0.33.0</commonmark.version>
+    <commons-codec.version>1.23.0</commons-codec.version>
     <commons-compress.version>1.28.0</commons-compress.version>
-    <commons-exec.version>1.5.0</commons-exec.version>
+    <commons-exec.version>1.6.0</commons-exec.version>
+    <commons-io.version>2.22.0</commons-io.version>
+    <commons-lang3.version>3.22.0</commons-lang3.version>
     <commons-net.version>3.13.0</commons-net.version>
     <dnsjava.version>3.7.1</dnsjava.version>
-    <gson.version>2.13.2</gson.version>
+    <error-prone-annotations.version>2.53.0</error-prone-annotations.version>
+    <gson.version>2.15.0</gson.version>
     <httpcore.version>5.4.4</httpcore.version>
-    <jedis.version>7.5.3</jedis.version>
+    <jedis.version>8.0.2</jedis.version>
     <jqwik.version>1.9.3</jqwik.version>
-    <json-schema-validator.version>1.5.9</json-schema-validator.version>
-    <junit.version>5.13.4</junit.version>
+    <json-schema-validator.version>3.0.9</json-schema-validator.version>
+    <junit.version>6.1.3</junit.version>
     <packager.version>0.21.0</packager.version>
     <picocli.version>4.7.7</picocli.version>
     <prometheus.version>1.10.0</prometheus.version>
-    <slf4j.version>2.0.17</slf4j.version>
+    <slf4j.version>2.0.20</slf4j.version>
     <subethasmtp.version>7.2.2</subethasmtp.version>
     <deb.arch>${os.arch}</deb.arch>
     <deb.compression>xz</deb.compression>
@@ -81,6 +85,27 @@
         <version>${junit.version}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <!-- The packages ship these for commons-compress and Gson, which ask for older versions. -->
+      <dependency>
+        <groupId>commons-codec</groupId>
+        <artifactId>commons-codec</artifactId>
+        <version>${commons-codec.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>commons-io</groupId>
+        <artifactId>commons-io</artifactId>
+        <version>${commons-io.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.commons</groupId>
+        <artifactId>commons-lang3</artifactId>
+        <version>${commons-lang3.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.google.errorprone</groupId>
+        <artifactId>error_prone_annotations</artifactId>
+        <version>${error-prone-annotations.version}</version>
       </dependency>
     </dependencies>
   </dependencyManagement>
@@ -367,7 +392,7 @@
       <plugin>
         <groupId>org.vafer</groupId>
         <artifactId>jdeb</artifactId>
-        <version>1.14</version>
+        <version>1.15</version>
         <executions>
           <execution>
             <phase>package</phase>
@@ -580,7 +605,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.5.6</version>
+        <version>3.6.1</version>
         <configuration>
           <argLine>@{coverage.agent} ${test.jvm.flags}</argLine>
           <groups>${unit.tags}</groups>
@@ -606,7 +631,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
-        <version>3.5.6</version>
+        <version>3.6.1</version>
         <configuration>
           <!-- This JVM mostly waits; the optimising compiler would only take CPU time from the daemons. -->
           <argLine>${test.jvm.flags} -XX:TieredStopAtLevel=1</argLine>

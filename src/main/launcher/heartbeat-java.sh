@@ -60,8 +60,13 @@ set_class_path() {
     for jar in "$home"/lib/*.jar; do
         # Copying a new version over an old one leaves the old jar behind.
         case $jar in "$home"/lib/heartbeat4j-*) [ "$jar" = "$own_jar" ] || continue ;; esac
-        # Earlier releases shipped Logback, a second SLF4J provider, and an older bcprov.
-        case ${jar##*/} in logback-* | bcprov-*[0-9].jar | bcprov*-1.82-trimmed.jar) continue ;; esac
+        # Earlier releases shipped Logback, a second SLF4J provider, and these older libraries.
+        case ${jar##*/} in
+        logback-* | bcprov-*[0-9].jar | bcprov*-1.8[26]-trimmed.jar) continue ;;
+        commons-codec-1.19.0.jar | commons-exec-1.5.0.jar | commons-io-2.20.0.jar) continue ;;
+        commons-lang3-3.18.0.jar | error_prone_annotations-2.41.0.jar | gson-2.13.2.jar) continue ;;
+        jedis-7.5.3.jar | slf4j-api-2.0.17.jar) continue ;;
+        esac
         class_path=$class_path:$jar
     done
 }

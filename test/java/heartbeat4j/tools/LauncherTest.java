@@ -51,16 +51,25 @@ class LauncherTest extends LauncherLayout {
   @Test
   void librariesThatEarlierReleasesLeftBehindAreNotOnTheClassPath() throws Exception {
     installPrintingJava("jvm/new", "25");
-    for (String jar :
-        List.of("logback-core-1", "bcprov-1.82", "bcprov-1.82-trimmed", "bcprov-1.86-trimmed")) {
-      Files.writeString(directory.resolve("home/lib/" + jar + ".jar"), "");
+    List<String> current = List.of("bcprov-1.87-trimmed", "gson-2.15.0", "jedis-8.0.2");
+    List<String> earlier =
+        List.of(
+            "logback-core-1",
+            "bcprov-1.82",
+            "bcprov-1.82-trimmed",
+            "bcprov-1.86-trimmed",
+            "gson-2.13.2",
+            "jedis-7.5.3");
+    for (List<String> jars : List.of(current, earlier)) {
+      for (String jar : jars) {
+        Files.writeString(directory.resolve("home/lib/" + jar + ".jar"), "");
+      }
     }
 
     String output = run("ha").output();
 
-    assertTrue(output.contains("bcprov-1.86-trimmed.jar"), output);
-    assertFalse(output.contains("bcprov-1.82"), output);
-    assertFalse(output.contains("logback"), output);
+    assertEquals(current, current.stream().filter(output::contains).toList(), output);
+    assertEquals(List.of(), earlier.stream().filter(output::contains).toList(), output);
   }
 
   @Test

@@ -155,6 +155,24 @@ class ProbeRunnerTest {
     }
   }
 
+  /** After a HELLO 3, a server would send maps and numbers in the forms of RESP3. */
+  @Test
+  void redisCheckNegotiatesNoOtherProtocol() throws Exception {
+    try (ServerSocket server = new ServerSocket(0, 5, LOCAL)) {
+      server.setSoTimeout(60_000);
+      CompletableFuture<CheckResult> result = new CompletableFuture<>();
+      String lines = "service = redis\nreceive = \"PONG\"\nnegotiatetimeout = 60";
+      probes.run(check(server.getLocalPort(), lines), result::complete);
+
+      try (Socket client = server.accept()) {
+        // The replies to two CLIENT SETINFO and the PING; a HELLO would consume the first.
+        client.getOutputStream().write("+OK\r\n+OK\r\n+PONG\r\n".getBytes(StandardCharsets.UTF_8));
+
+        assertEquals("PING succeeded, the reply matches", result.get(60, TimeUnit.SECONDS).text());
+      }
+    }
+  }
+
   @Test
   void requestMayContainCharactersThatAUriMayNot() throws Exception {
     CompletableFuture<String> query = new CompletableFuture<>();

@@ -20,7 +20,9 @@ final class RedisProbe {
 
   static ProbeOutcome run(Exchange check, ProbeSockets sockets) throws IOException {
     Credentials credentials = check.credentials();
-    DefaultJedisClientConfig.Builder config = DefaultJedisClientConfig.builder();
+    // Jedis would otherwise negotiate RESP3, whose replies have other forms than "receive" expects.
+    DefaultJedisClientConfig.Builder config =
+        DefaultJedisClientConfig.builder().serverDefaultProtocol();
     if (!credentials.login().isEmpty()) {
       config.user(credentials.login());
     }

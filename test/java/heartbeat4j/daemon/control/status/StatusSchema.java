@@ -6,9 +6,8 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.networknt.schema.InputFormat;
-import com.networknt.schema.JsonSchemaFactory;
-import com.networknt.schema.SpecVersion;
-import com.networknt.schema.ValidationMessage;
+import com.networknt.schema.SchemaRegistry;
+import com.networknt.schema.SpecificationVersion;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -27,11 +26,11 @@ public final class StatusSchema {
   static List<String> errors(String json) {
     JsonObject schema = read();
     forbidOtherKeys(schema);
-    return JsonSchemaFactory.getInstance(SpecVersion.VersionFlag.V202012)
+    return SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_2020_12)
         .getSchema(schema.toString())
         .validate(json, InputFormat.JSON)
         .stream()
-        .map(ValidationMessage::getMessage)
+        .map(Object::toString)
         .toList();
   }
 
