@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 /** A series of planned moves, requested on either node, with every pair of programs. */
 @LabTest
 @Order(1)
-public class PlannedMovesIT {
+class PlannedMovesIT {
   @ParameterizedTest
   @Pairs
   void onlyTheRequestedGroupsMove(Pair pair) {
@@ -65,7 +65,7 @@ public class PlannedMovesIT {
     rows.recordPass(AcceptanceRow.STANDBY_FOREIGN);
   }
 
-  public static final String[] TO_SECONDARY = {
+  static final String[] TO_SECONDARY = {
     "primary p2 stop", "primary p1 stop", "secondary p1 start", "secondary p2 start"
   };
   static final String[] TO_PRIMARY = {

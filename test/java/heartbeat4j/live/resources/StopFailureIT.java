@@ -3,7 +3,6 @@ package heartbeat4j.live.resources;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.live.failover.PlannedMovesIT;
 import heartbeat4j.live.lab.AcceptanceRow;
 import heartbeat4j.live.lab.Heartbeat3Log;
 import heartbeat4j.live.lab.LabTest;
@@ -38,7 +37,8 @@ class StopFailureIT {
     rows.primary.setBehavior("p2", "stop", "times", "2");
     rows.primary.setBehavior("p2", "stop", "exit", "1");
     rows.primary.command("hb_standby", "all").mustSucceed();
-    rows.awaitMoves("p", PlannedMovesIT.TO_SECONDARY);
+    rows.awaitMoves(
+        "p", "primary p2 stop", "primary p1 stop", "secondary p1 start", "secondary p2 start");
     rows.awaitRscStatus("none", "all");
     assertEquals(3, rows.calls("primary p2 stop"));
     assertEquals("on", rows.primary.power());
