@@ -667,19 +667,58 @@
   </build>
 
   <profiles>
-    <!-- Checks the format, and compiles main and test sources with Error Prone. Every warning is
-         an error. The full run of test/run uses this profile. -->
+    <!-- Checks the format, and compiles the main, test and build sources with Error Prone. Every
+         warning is an error. The full run of test/run uses this profile. -->
     <profile>
       <id>lint</id>
       <properties>
         <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
-        <!-- These checks contradict the house style. -->
-        <error-prone.options>-Xep:AnnotateFormatMethod:OFF -Xep:CanIgnoreReturnValueSuggester:OFF -Xep:CanonicalDuration:OFF -Xep:EnumOrdinal:OFF -Xep:NotJavadoc:OFF -Xep:StringSplitter:OFF -Xep:VoidUsed:OFF</error-prone.options>
+        <!-- These checks contradict the house style; the programs in src/build have no package. -->
+        <error-prone.options>-Xep:AnnotateFormatMethod:OFF -Xep:CanIgnoreReturnValueSuggester:OFF -Xep:CanonicalDuration:OFF -Xep:DefaultPackage:OFF -Xep:EnumOrdinal:OFF -Xep:NotJavadoc:OFF -Xep:StringSplitter:OFF -Xep:VoidUsed:OFF</error-prone.options>
       </properties>
+      <!-- The libraries of the programs in src/build. -->
+      <dependencies>
+        <dependency>
+          <groupId>com.google.googlejavaformat</groupId>
+          <artifactId>google-java-format</artifactId>
+          <version>${google-java-format.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.commonmark</groupId>
+          <artifactId>commonmark-ext-gfm-tables</artifactId>
+          <version>${commonmark.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.eclipse.packager</groupId>
+          <artifactId>packager-rpm</artifactId>
+          <version>${packager.version}</version>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
       <build>
         <!-- Its own directory, so that it can run beside another build. -->
         <directory>${project.basedir}/target/lint</directory>
         <plugins>
+          <!-- Other builds run these programs from their sources, which reports no warning. -->
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>build-helper-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>build-programs</id>
+                <goals>
+                  <goal>add-test-source</goal>
+                </goals>
+                <configuration>
+                  <sources>
+                    <source>src/build</source>
+                  </sources>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
           <!-- The classes of an earlier run would count as current and go unchecked. -->
           <plugin>
             <artifactId>maven-clean-plugin</artifactId>

@@ -22,6 +22,7 @@ final class StagedTree {
     String path();
   }
 
+  @SuppressWarnings("ArrayRecordComponent") // never compared
   record File(String path, int mode, byte[] content) implements Entry {}
 
   record Link(String path, String target) implements Entry {}
