@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -29,6 +30,9 @@ class CommandsPageTest {
   /** An option or a command in a description. */
   private static final Pattern LITERAL =
       Pattern.compile("--[a-z-]+|\\bheartbeat -[a-z]|\\bha [a-z-]+");
+
+  /** A wrong use of these commands loses data, so the page has their whole description. */
+  private static final Set<String> WITH_WARNING = Set.of("fence-confirm", "accept-members");
 
   private static String heartbeat3Page() throws IOException {
     return Files.readString(PAGES.resolve("specification/heartbeat-3.md"));
@@ -54,27 +58,14 @@ class CommandsPageTest {
         command.subcommands().values().stream()
             .map(it -> usage(it.getCommandSpec()))
             .collect(Collectors.joining());
-    return "### "
-        + command.qualifiedName()
-        + "\n\n"
-        + usage(command)
-        + subcommands
-        + example(command);
-  }
-
-  /** The first example that has an argument, if there is one. */
-  private static String example(CommandSpec command) {
-    return CommandExamples.of(command).stream()
-        .map(CommandExamples.Example::command)
-        .filter(it -> !it.equals(command.qualifiedName()))
-        .findFirst()
-        .map(it -> "Example: `" + it + "`\n\n")
-        .orElse("");
+    return "### " + command.qualifiedName() + "\n\n" + usage(command) + subcommands;
   }
 
   private static String usage(CommandSpec command) {
+    String[] lines = command.usageMessage().description();
     String description =
-        Stream.of(command.usageMessage().description())
+        Stream.of(lines)
+            .limit(WITH_WARNING.contains(command.name()) ? lines.length : 1)
             .map(line -> LITERAL.matcher(line.formatted()).replaceAll("`$0`"))
             .collect(Collectors.joining(" "));
     return synopsis(command).indent(4) + "\n" + description + "\n\n";

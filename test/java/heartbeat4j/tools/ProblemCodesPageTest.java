@@ -33,7 +33,7 @@ class ProblemCodesPageTest {
             .map(code -> row(code, commentOf(code, source)))
             .collect(Collectors.joining());
 
-    String table = "\n| Code | Meaning | Remedy |\n| --- | --- | --- |\n" + rows + "\n";
+    String table = "\n| Code | Meaning |\n| --- | --- |\n" + rows + "\n";
     GeneratedSection.assertUpToDate(PAGE, getClass(), table);
   }
 
@@ -43,7 +43,7 @@ class ProblemCodesPageTest {
     // The placeholder says what the subject is, so "node NODE is dead" needs no first word.
     String summary = problem.summary().replaceFirst("(?i)^([a-z]+) (?=\\1 )", "");
     String meaning = (sentence(summary) + " " + comment).strip();
-    return "| `%s` | %s | %s |\n".formatted(code.id(), meaning, sentence(problem.nextStep()));
+    return "| `%s` | %s |\n".formatted(code.id(), meaning);
   }
 
   private static String sentence(String message) {

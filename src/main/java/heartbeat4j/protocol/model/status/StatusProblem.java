@@ -71,8 +71,8 @@ public record StatusProblem(
   /**
    * The kinds of problem. Monitoring rules depend on the names: add, but never rename.
    *
-   * <p>The manual's table of problem codes is generated from each constant's summary, comment and
-   * next step, so the comments are written for operators.
+   * <p>The manual's table of problem codes is generated from each constant's summary and comment,
+   * so the comments are written for operators.
    */
   public enum Code {
     /** It has sent no heartbeat for {@code deadtime}, or has shut down cleanly. */
