@@ -23,17 +23,20 @@ class ManualTest {
   private static final Path LISTS = PAGE.resolveSibling("specification/heartbeat-3.md");
   private static final Pattern SNIPPET =
       Pattern.compile("\n```text (ha\\.cf|haresources|authkeys)\n(.*?)```\n", Pattern.DOTALL);
+  private static final Pattern ONE_VALUE = Pattern.compile("\\| `\\w+ [^` ]+( \\.\\.\\.)?` ");
 
   @Test
   void compatibilityListsAreUpToDate() throws IOException {
     GeneratedSection.assertUpToDate(LISTS, getClass(), compatibilityLists());
   }
 
+  /** A row needs an example unless its syntax has only one value, which may be repeated. */
   @Test
-  void everyEffectiveDirectiveHasARowWithAnExample() throws IOException {
+  void everyEffectiveDirectiveHasARow() throws IOException {
     String rows =
         Files.readAllLines(PAGE).stream()
-            .filter(line -> line.startsWith("| `") && line.contains("Example: `"))
+            .filter(line -> line.startsWith("| `"))
+            .filter(line -> line.contains("Example: `") || ONE_VALUE.matcher(line).lookingAt())
             .collect(Collectors.joining("\n"));
 
     List<String> missing =

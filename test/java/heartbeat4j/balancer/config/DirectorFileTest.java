@@ -142,25 +142,22 @@ class DirectorFileTest {
   }
 
   @Test
-  void everyDirectiveInTheReferenceHasAValidExample() throws IOException {
-    List<String> documented = new ArrayList<>();
-    for (String row : Files.readAllLines(Path.of("src/site/markdown/ldirectord.cf.md"))) {
-      if (!row.matches("\\| `[^|]*= .*")) {
-        continue;
-      }
-      List<String> names = matches("`(\\w+)(?: =|`)", row.substring(0, row.indexOf(" | ")));
-      List<String> examples = matches("`([^`]+)`", row.substring(row.lastIndexOf(" | ")));
+  void everyDirectiveIsInTheReferenceAndHasAValidExample() throws IOException {
+    List<String> documented =
+        Files.readAllLines(Path.of("src/site/markdown/ldirectord.cf.md")).stream()
+            .filter(row -> row.matches("\\| `[^|]*= .*"))
+            .map(row -> row.substring(0, row.indexOf(" | ")))
+            .flatMap(syntax -> matches("`(\\w+)(?: =|`)", syntax).stream())
+            .toList();
+    List<String> examples = Files.readAllLines(DIRECTORY.resolve("directives.txt"));
 
-      assertEquals(names, examples.stream().map(it -> it.split(" ")[0]).toList(), row);
-      for (String example : examples) {
-        assertInstanceOf(
-            DirectorFile.Read.Accepted.class,
-            DirectorFileParser.parse(fileWith(example), new FakeHostResolver()),
-            example);
-      }
-      documented.addAll(names);
+    assertEquals(documented, examples.stream().map(it -> it.split(" ")[0]).toList());
+    for (String example : examples) {
+      assertInstanceOf(
+          DirectorFile.Read.Accepted.class,
+          DirectorFileParser.parse(fileWith(example), new FakeHostResolver()),
+          example);
     }
-
     assertEquals(
         WITHOUT_ROW,
         DirectorDirective.ALL.keySet().stream()
