@@ -44,6 +44,7 @@ class PagesTest {
           "operations-and-maintenance.md",
           "postgresql-on-drbd.md",
           "services.md",
+          "specification/commands.md",
           "specification/configuration-changes.md",
           "specification/fencing.md",
           "specification/heartbeat-3.md",

@@ -94,13 +94,20 @@ class ManualOutputTest {
   }
 
   @Test
-  void operationsShowThePlanForAPowerLoss() throws IOException, NoPlanException {
+  void specificationShowsThePlanForAPowerLossAndItsExplanation()
+      throws IOException, NoPlanException {
     startPair();
+    String plan = plan(new Change.Kill(alice.name()));
+
+    alice.powerCut();
+    runForSeconds(20);
 
     assertPageShows(
-        "operations-and-maintenance.md",
+        "specification/commands.md",
         "bob# ha plan --kill alice",
-        plan(new Change.Kill(alice.name())));
+        plan,
+        "bob# ha explain",
+        ExplainText.of(document()));
   }
 
   @Test
@@ -130,9 +137,7 @@ class ManualOutputTest {
         "bob# ha status",
         status(),
         "bob# ha history nginx",
-        history(history.finish()),
-        "bob# ha explain",
-        ExplainText.of(document()));
+        history(history.finish()));
   }
 
   private static void assertPageShows(String page, String... transcript) throws IOException {
