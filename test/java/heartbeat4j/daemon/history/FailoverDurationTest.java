@@ -85,6 +85,18 @@ class FailoverDurationTest {
   }
 
   @Test
+  void stopOfAnUnhealthyGroupIsNotReportedAsAWait() {
+    stay("a", GroupState.RUNNING, 9000);
+    release("a", OwnershipReason.HEALTH);
+    stay("a", GroupState.STOPPING, 1000);
+    record("a", HistoryEvent.of(EventKind.RESOURCE_STOP).withGroup("web"));
+    stay("a", GroupState.STOPPED, 10);
+    start("b", "a", OwnershipReason.HEALTH);
+
+    assertEquals("{STOP=1000, WAIT=10, START=100}", "" + last(events).partDurations());
+  }
+
+  @Test
   void takeoverByAThirdNodeIsTimedFromTheFirstOwnersLastHeartbeat() {
     stay("a", GroupState.RUNNING, 9000);
     die("a", "b");

@@ -113,6 +113,7 @@ class ShortViewTest {
                 .set("admin.disabled", "['192.0.2.15']")
                 .set("admin.settings", "[{kind:standby,target:primary,user:u,node:n,setAt:0}]"));
 
+    assertTrue(text.contains(" groups started, 1 starting, 1 disabled\n"), text);
     assertTrue(text.contains("\nNode primary is in standby: set by u on n at 19"), text);
     assertTrue(text.contains("\nprimary    standby"), text);
     assertTrue(text.contains("192.0.2.13          starting     secondary"), text);

@@ -133,7 +133,9 @@ public record Failover(
               .map(TimedEvent::millis);
       case DETECT -> lastTimeOf(EventKind.NODE_DEAD);
       case FENCE -> lastTimeOf(EventKind.FENCED);
-      case STOP -> lastTimeOf(EventKind.GROUP_STOPPED);
+      // A group whose role is FAULT keeps that role, so only its resources record their stops.
+      case STOP ->
+          lastTimeOf(EventKind.GROUP_STOPPED).or(() -> lastTimeOf(EventKind.RESOURCE_STOP));
       case WAIT -> lastTimeOf(EventKind.GROUP_ACQUIRED);
       case START -> lastTimeOf(EventKind.GROUP_RUNNING).or(() -> last);
       case ANNOUNCE -> last;

@@ -8,9 +8,16 @@ import java.util.List;
  * The numbers in the first line of a status. Ping nodes are not counted.
  *
  * @param startedLocally the groups that are started on this node
+ * @param starting the groups that are starting, or have yet to pass their first check
  */
 public record ClusterCounts(
-    long online, long nodes, long started, long startedLocally, long disabled, long groups) {
+    long online,
+    long nodes,
+    long started,
+    long startedLocally,
+    long starting,
+    long disabled,
+    long groups) {
   public static ClusterCounts of(StatusDocument document, List<GroupView> groups) {
     List<Node> members = document.nodes().stream().filter(node -> !node.isPingNode()).toList();
     return new ClusterCounts(
@@ -18,6 +25,7 @@ public record ClusterCounts(
         members.size(),
         groups.stream().filter(it -> it.cluster().isStarted()).count(),
         countStartedOn(document.self(), groups),
+        groups.stream().filter(it -> it.cluster().state().is(GroupStatus.STARTING)).count(),
         groups.stream().filter(document::isDisabled).count(),
         groups.size());
   }
@@ -30,7 +38,7 @@ public record ClusterCounts(
   }
 
   public String describe() {
-    return "%d of %d %s online, %d of %d %s started%s"
+    return "%d of %d %s online, %d of %d %s started%s%s"
         .formatted(
             online,
             nodes,
@@ -38,6 +46,7 @@ public record ClusterCounts(
             started,
             groups,
             groups == 1 ? "group" : "groups",
+            starting == 0 ? "" : ", " + starting + " starting",
             disabled == 0 ? "" : ", " + disabled + " disabled");
   }
 }
