@@ -310,16 +310,9 @@ public final class Scenario {
       // by-hand RESOURCE on MACHINE: an operator starts it
       case "by-hand" -> startByHand(Resource.parse(words[1]), machine(words[3]));
       case "takeover" -> submit(words[1], new OperatorCommand.Takeover(words[2]));
-      case "cut" -> cut(Arrays.copyOfRange(words, 1, words.length));
-      case "isolate" -> isolate(machine(words[1]));
-      case "mtu" -> world().network().dropFragments(Integer.parseInt(words[1]));
+      case "cut", "isolate", "mtu", "heal", "unplug", "plug", "lose", "lag", "replay" ->
+          changeNetwork(words);
       case "restore" -> machine(words[1]).restoreBackup(Integer.parseInt(words[2]));
-      case "heal" -> world().network().heal();
-      case "unplug" -> world().pings().unplug(machine(words[1]), NodeName.of(words[2]));
-      case "plug" -> world().pings().plug(machine(words[1]), NodeName.of(words[2]));
-      case "lose" -> lose(words[1], Integer.parseInt(words[2]));
-      case "lag" -> lag(words[1], Integer.parseInt(words[2]));
-      case "replay" -> world().network().replayAll(machine(words[1]).index());
       case "fail", "hang", "refuse" -> breakScript(words);
       case "slow" -> delayScript(words);
       // fence fail|hang TIMES
@@ -342,6 +335,21 @@ public final class Scenario {
       case "run" -> run(words[1]);
       case "assert" -> checkAssertion(words);
       default -> show(words[0]);
+    }
+  }
+
+  private void changeNetwork(String... words) {
+    switch (words[0]) {
+      case "cut" -> cut(Arrays.copyOfRange(words, 1, words.length));
+      case "isolate" -> isolate(machine(words[1]));
+      case "mtu" -> world().network().dropFragments(Integer.parseInt(words[1]));
+      case "heal" -> world().network().heal();
+      case "unplug" -> world().pings().unplug(machine(words[1]), NodeName.of(words[2]));
+      case "plug" -> world().pings().plug(machine(words[1]), NodeName.of(words[2]));
+      case "lose" -> lose(words[1], Integer.parseInt(words[2]));
+      case "lag" -> lag(words[1], Integer.parseInt(words[2]));
+      case "replay" -> world().network().replayAll(machine(words[1]).index());
+      default -> throw new IllegalArgumentException("no such command: " + words[0]);
     }
   }
 
