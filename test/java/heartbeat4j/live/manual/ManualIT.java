@@ -9,11 +9,15 @@ import heartbeat4j.live.lab.LabSsh;
 import heartbeat4j.live.lab.LabTest;
 import heartbeat4j.live.lab.ManualPage;
 import heartbeat4j.live.lab.Pair;
+import heartbeat4j.live.lab.Shell;
 import heartbeat4j.live.packaging.PackageIT;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -23,11 +27,13 @@ import org.junit.jupiter.api.parallel.Isolated;
  */
 @LabTest
 @Tag("smoke")
-@Isolated("a daemon without an AOT cache must restart within the 17 s that the example allows")
+@Isolated("a daemon must restart within the 17 s that the example allows")
 public class ManualIT {
   private static final Path PAGES = Path.of("src/site/markdown");
   private static final String UNITS = "/usr/lib/systemd/system/";
+  private static final String LIB = "/usr/lib/heartbeat4j/lib";
   private static final String WITNESS = "carol";
+  private static final String SERVICE_FAILURE = "4. Break the service";
   private static final String POWER_CUT = "7. Cut the power";
 
   /** As on a host that never had the package heartbeat, and with a mail program that only notes. */
@@ -35,7 +41,7 @@ public class ManualIT {
       """
             dpkg --purge heartbeat
             rm -rf /var/lib/systemd/deb-systemd-helper-enabled
-            # Start-up archives take half a minute each time.
+            # The AOT caches take half a minute, so only one host builds them, later.
             printf '#!/bin/sh\\n' >/usr/bin/nice
             printf '#!/bin/sh\\ncat >>/var/log/mails\\n' >/usr/sbin/sendmail
             chmod +x /usr/bin/nice /usr/sbin/sendmail
@@ -90,7 +96,9 @@ public class ManualIT {
   private static void followTutorial(Lab lab) throws IOException {
     ManualPage tutorial = ManualPage.read(PAGES.resolve("tutorial.md"));
     LabHost bob = lab.host("bob");
-    Guide.of(tutorial.before(POWER_CUT), lab).follow();
+    Guide.of(tutorial.before(SERVICE_FAILURE), lab).follow();
+    followWhileBuildingCaches(tutorial.section(SERVICE_FAILURE), lab);
+    Guide.of(tutorial.after(SERVICE_FAILURE).before(POWER_CUT), lab).follow();
 
     bob.silence("eth0");
     bob.run("systemctl", "stop", "heartbeat").mustSucceed();
@@ -99,6 +107,24 @@ public class ManualIT {
     bob.heal("eth0");
     bob.run("systemctl", "start", "heartbeat").mustSucceed();
     Guide.of(tutorial.after(POWER_CUT), lab).follow();
+  }
+
+  /**
+   * The CPU is idle while this section waits for health checks. The future witness uses that time
+   * to build the AOT caches, which the nodes copy. That speeds up all later commands and starts.
+   */
+  private static void followWhileBuildingCaches(ManualPage section, Lab lab) {
+    try (ExecutorService thread = Executors.newSingleThreadExecutor()) {
+      CompletableFuture<Shell.Output> build =
+          CompletableFuture.supplyAsync(
+              () -> lab.host(WITNESS).run(LIB + "/make-archives"), thread);
+      Guide.of(section, lab).follow();
+      build.join().mustSucceed();
+    }
+    String copy = "ssh %s 'cd %s && tar -c *.aot *.aot.cksum' | tar -C %2$s -x";
+    for (String name : List.of("alice", "bob")) {
+      lab.host(name).run("sh", "-c", copy.formatted(WITNESS, LIB)).mustSucceed();
+    }
   }
 
   /** Each page begins with the tutorial's single group; in the end, it runs on alice again. */
