@@ -2,6 +2,7 @@ package heartbeat4j.sim;
 
 import heartbeat4j.Parallel;
 import heartbeat4j.sim.checks.Coverage;
+import heartbeat4j.sim.checks.Exemptions;
 import heartbeat4j.sim.sabotage.Sabotage;
 import heartbeat4j.sim.world.Row;
 import heartbeat4j.sim.world.Time;
@@ -39,6 +40,7 @@ public final class Campaign {
   private long restarts;
   private long packets;
   private long simulated;
+  private final Exemptions exemptions = new Exemptions();
   private final Map<Row, Coverage> coverage = new EnumMap<>(Row.class);
   private final Map<Row, Map<Integer, Integer>> sizes = new EnumMap<>(Row.class);
 
@@ -71,6 +73,7 @@ public final class Campaign {
       }
     }
     printSummary(began);
+    exemptions.describe().forEach(line -> System.out.println("simulator: " + line));
     return failures;
   }
 
@@ -97,6 +100,7 @@ public final class Campaign {
     restarts += report.restarts();
     packets += report.packets();
     simulated += report.simulatedNanos();
+    exemptions.add(report.exemptions());
     coverage.merge(report.row(), report.coverage(), Coverage::plus);
     sizes
         .computeIfAbsent(report.row(), _ -> new TreeMap<>())

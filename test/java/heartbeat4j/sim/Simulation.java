@@ -13,6 +13,7 @@ import heartbeat4j.protocol.placement.PlacementFactory;
 import heartbeat4j.protocol.wire.auth.Method;
 import heartbeat4j.sim.RunSpec.Trial;
 import heartbeat4j.sim.checks.Coverage;
+import heartbeat4j.sim.checks.Exemptions;
 import heartbeat4j.sim.checks.RecoveryCheck;
 import heartbeat4j.sim.checks.Verifier;
 import heartbeat4j.sim.checks.Violation;
@@ -76,7 +77,8 @@ public final class Simulation {
       long packets,
       long restarts,
       Row row,
-      Coverage coverage) {
+      Coverage coverage,
+      Exemptions exemptions) {
     public static Report of(RunSpec spec, Optional<String> failure, World world, long restarts) {
       return new Report(
           spec,
@@ -86,7 +88,8 @@ public final class Simulation {
           world.packets(),
           restarts,
           Row.of(world),
-          world.verifier().coverage());
+          world.verifier().coverage(),
+          world.verifier().exemptions());
     }
 
     public String replayLine() {

@@ -1,9 +1,13 @@
 package heartbeat4j.sim.checks;
 
+import static heartbeat4j.sim.checks.Exemption.ADDRESS_IN_MAINTENANCE;
+import static heartbeat4j.sim.checks.Exemption.EARLIER_VERSION;
+import static heartbeat4j.sim.checks.Exemption.SETTING_POSTPONED;
 import static heartbeat4j.sim.checks.Verifier.require;
 
 import heartbeat4j.protocol.model.AdminSetting;
 import heartbeat4j.protocol.model.AdminSetting.Kind;
+import heartbeat4j.protocol.model.message.Body;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.resource.Resource;
@@ -13,8 +17,6 @@ import heartbeat4j.sim.world.Machine;
 import heartbeat4j.sim.world.ResourceSlot;
 import heartbeat4j.sim.world.Time;
 import heartbeat4j.sim.world.World;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -84,23 +86,25 @@ public final class AdminSafety {
     if (verb == Verb.STATUS) {
       lastLaunch.put(key, world.now());
     }
-    if (verb != Verb.START
-        || world.mayUseHeartbeat3Protocol()
-        || machine.admin().activeSettings().isEmpty()) {
+    if (verb != Verb.START || machine.admin().activeSettings().isEmpty()) {
       return;
     }
     long decided = lastLaunch.getOrDefault(key, 0L);
     AdminDisk disk = machine.admin();
     String target = target(machine, group);
-    // Maintenance keeps addresses up, and postpones the other two settings.
-    boolean postponed = isPinned(machine, slot.line());
+    boolean postponed =
+        isAnyUnmanaged(machine, TiedLines.sharingResourcesOrNode(machine.groups(), slot.line()));
     // Maintenance cancels a waiting start, but a withdrawn address is restored without a status.
     boolean isAddress = slot.resource().script().equals("IPaddr");
     boolean maintenance = wasInMaintenance(machine, group, isAddress ? decided : world.now());
     boolean disabled = disk.wasActiveBefore(Kind.DISABLED, target, decided);
     boolean standby = disk.wasActiveBefore(Kind.STANDBY, machine.name().text(), decided);
+    Verifier verifier = world.verifier();
     require(
-        (!(maintenance || disabled) || (slot.isAddress() && postponed)) && (!standby || postponed),
+        !(maintenance || disabled || standby)
+            || verifier.excuse(SETTING_POSTPONED, postponed && !maintenance && !disabled)
+            || verifier.excuse(ADDRESS_IN_MAINTENANCE, postponed && slot.isAddress())
+            || verifier.excuse(EARLIER_VERSION, world.mayUseHeartbeat3Protocol()),
         "%s starts %s at %s s against %s",
         machine.name(),
         slot.resource(),
@@ -131,23 +135,24 @@ public final class AdminSafety {
     return lines > 1 ? "=" + group : first;
   }
 
-  /** Whether the line, or one that may move with it, is in maintenance or not yet probed. */
-  private static boolean isPinned(Machine machine, Group line) {
-    List<GroupName> unmanaged =
-        machine.status().map(status -> status.admin().unmanaged()).orElse(List.of());
-    List<Group> linked = new ArrayList<>(List.of(line));
-    for (int i = 0; i < linked.size(); i++) {
-      for (Group other : machine.groups()) {
-        if (!linked.contains(other) && mayMoveTogether(linked.get(i), other)) {
-          linked.add(other);
-        }
-      }
-    }
-    return linked.stream().map(Group::name).anyMatch(unmanaged::contains);
+  /** Whether the machine has the line disabled, or an earlier one with some of its resources. */
+  boolean isDisabled(Machine machine, Group line) {
+    return machine.admin().isDisabled(line)
+        || machine.groups().stream()
+            .filter(it -> machine.admin().isDisabled(it) && !world.groups().contains(it))
+            .anyMatch(it -> TiedLines.shareResource(it, line));
   }
 
-  private static boolean mayMoveTogether(Group one, Group other) {
-    return one.preferredNode().equals(other.preferredNode())
-        || !Collections.disjoint(one.resources(), other.resources());
+  /**
+   * Whether one of the lines is in maintenance, or has yet to be probed after it, according to the
+   * machine's disk and the heartbeats that it has received.
+   */
+  boolean isAnyUnmanaged(Machine machine, List<Group> lines) {
+    Set<String> targets = new TreeSet<>(machine.admin().read().unprobed());
+    for (Body.Status heartbeat : world.verifier().heartbeats().receivedBy(machine)) {
+      heartbeat.admin().ifPresent(it -> targets.addAll(it.unprobedOwned()));
+      heartbeat.admin().ifPresent(it -> targets.addAll(it.unprobedOthers()));
+    }
+    return lines.stream().anyMatch(it -> machine.admin().isAmongMaintenanceTargets(it, targets));
   }
 }

@@ -1,5 +1,6 @@
 package heartbeat4j.sim.checks;
 
+import static heartbeat4j.sim.checks.Exemption.LEGACY_FAILBACK_KEEPS_ADDRESSES;
 import static heartbeat4j.sim.checks.Verifier.require;
 
 import heartbeat4j.protocol.model.policy.Failback;
@@ -39,7 +40,7 @@ final class DeadInterfaceSafety {
     boolean legacyProtocol =
         world.mayUseHeartbeat3Protocol()
             && world.clusterSetup().failbacks().contains(Failback.LEGACY);
-    if (!isHeartbeat4j || legacyProtocol || !machine.isResponsive()) {
+    if (!isHeartbeat4j || !machine.isResponsive()) {
       return;
     }
     long limit = world.timing().deadtime().toNanos() + world.checks().reactionNanosMax();
@@ -60,9 +61,10 @@ final class DeadInterfaceSafety {
       require(
           !dead
               || stops
-              || world.hasUnreliableStatus(name)
               || !SimulatedLeases.isAddress(group, 0)
-              || !machine.scripts().runs(name, 0),
+              || !machine.scripts().runs(name, 0)
+              || world.verifier().excuse(LEGACY_FAILBACK_KEEPS_ADDRESSES, legacyProtocol)
+              || world.verifier().excuseUnreliableStatus(name),
           "%s keeps the address of %s at %s s, on a dead interface and alone for %s s",
           machine.name(),
           name,

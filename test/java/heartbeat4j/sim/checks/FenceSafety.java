@@ -1,5 +1,8 @@
 package heartbeat4j.sim.checks;
 
+import static heartbeat4j.sim.checks.Exemption.FENCE_ON_REQUEST;
+import static heartbeat4j.sim.checks.Exemption.FENCE_RACE_AFTER_DISTURBANCE;
+import static heartbeat4j.sim.checks.Exemption.FENCE_RACE_AFTER_MAINTENANCE;
 import static heartbeat4j.sim.checks.Verifier.require;
 
 import heartbeat4j.protocol.membership.LocalHealth;
@@ -44,8 +47,8 @@ public final class FenceSafety {
   public void onAttemptStarted(Machine by, Machine victim, String reason) {
     if (reason.equals(FenceLog.REASON_DEAD)) {
       requireEvidence(by, victim);
-      requireFenceDelay(by, victim);
     }
+    requireFenceDelay(by, victim, reason);
     if (isAutomatic(reason)) {
       begun.put(by.index(), world.now());
     }
@@ -83,7 +86,7 @@ public final class FenceSafety {
         Time.text(world.now()));
   }
 
-  private void requireFenceDelay(Machine by, Machine victim) {
+  private void requireFenceDelay(Machine by, Machine victim, String reason) {
     long delay = world.fences().orElseThrow().delay();
     Long other = begun.get(victim.index());
     if (delay == 0 || world.clusterSetup().isMultiNode() || other == null) {
@@ -91,9 +94,7 @@ public final class FenceSafety {
     }
     long here = silence.applyAsLong(by, victim);
     long there = silence.applyAsLong(victim, by);
-    if (!isUndisturbed(by, here) || !isUndisturbed(victim, there)) {
-      return;
-    }
+    boolean disturbed = !isUndisturbed(by, here) || !isUndisturbed(victim, there);
     long apart = world.now() - other;
     // A node counts from the arrival of the last heartbeat, however long that was under way.
     long waitedHere = world.verifier().reception().apparentSilence(by, victim);
@@ -105,12 +106,13 @@ public final class FenceSafety {
             && !hasAcceptedLateCommand(victim, waitedThere);
     long waitOffset =
         unnoticed ? Math.abs(waitStart(by, waitedHere) - waitStart(victim, waitedThere)) : 0;
-    long least =
-        (long) (delay * DRIFT_FACTOR)
-            - Math.max(silenceOffset, waitOffset)
-            - world.timing().keepalive().toNanos();
+    long least = (long) (delay * DRIFT_FACTOR) - world.timing().keepalive().toNanos();
+    Verifier verifier = world.verifier();
     require(
-        apart >= least,
+        apart >= least - silenceOffset
+            || verifier.excuse(FENCE_ON_REQUEST, !reason.equals(FenceLog.REASON_DEAD))
+            || verifier.excuse(FENCE_RACE_AFTER_DISTURBANCE, disturbed)
+            || verifier.excuse(FENCE_RACE_AFTER_MAINTENANCE, apart >= least - waitOffset),
         "%s and %s reset each other at %s s, %s s apart",
         victim.name(),
         by.name(),

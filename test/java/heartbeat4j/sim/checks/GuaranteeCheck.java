@@ -1,23 +1,36 @@
 package heartbeat4j.sim.checks;
 
+import static heartbeat4j.sim.checks.Exemption.BOTH_REACH_TIEBREAKER;
+import static heartbeat4j.sim.checks.Exemption.COPY_FROM_PARTITION;
+import static heartbeat4j.sim.checks.Exemption.HEARTBEAT3_NEVER_YIELDS;
+import static heartbeat4j.sim.checks.Exemption.HUNG_OR_DEAD_OWNER;
+import static heartbeat4j.sim.checks.Exemption.LOST_HEARTBEATS;
+import static heartbeat4j.sim.checks.Exemption.OWNER_STILL_STOPPING;
+import static heartbeat4j.sim.checks.Exemption.PAUSED_HOST;
+import static heartbeat4j.sim.checks.Exemption.SERVICE_OF_SEVERAL_NODES;
+import static heartbeat4j.sim.checks.Exemption.STARTUP_GRACE;
+import static heartbeat4j.sim.checks.Exemption.STOPPED_WATCHDOG;
+import static heartbeat4j.sim.checks.Exemption.UNRELIABLE_STATUS;
 import static heartbeat4j.sim.checks.Verifier.require;
 
 import heartbeat4j.protocol.membership.Peer;
 import heartbeat4j.protocol.model.policy.WatchdogTiming;
-import heartbeat4j.sim.world.EngineProgram;
 import heartbeat4j.sim.world.Machine;
+import heartbeat4j.sim.world.NodeProgram;
 import heartbeat4j.sim.world.ResourceSlot;
 import heartbeat4j.sim.world.Row;
 import heartbeat4j.sim.world.Time;
 import heartbeat4j.sim.world.World;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Checks the manual's guarantee table per resource, against what the hosts really run. A resource
  * is active from the launch of its start script until it has stopped. Two rules apply when it is
- * active on two hosts: {@link #mayBegin} and {@link #mayLast}.
+ * active on two hosts: {@link #findReasonToBegin} and {@link #mayLast}.
  *
  * <p>With a fencing device or self-fencing, a second start fails the run. In the other two rows,
  * the table's terms mean:
@@ -51,6 +64,9 @@ final class GuaranteeCheck {
      * Differs from {@link #slot} if one disk is mounted under another name or with other options.
      */
     final ResourceSlot ownerSlot;
+
+    /** The exemptions that have been counted for it. */
+    final Set<Exemption> causes = EnumSet.noneOf(Exemption.class);
 
     /** Time since its cause ended in which neither host worked on a stop. */
     long idleNanos;
@@ -101,16 +117,23 @@ final class GuaranteeCheck {
           owner.scripts().active().contains(slot)
               ? Optional.of(slot)
               : owner.scripts().active().stream().filter(slot::hasSameDevice).findFirst();
-      if (held.isPresent() && !taker.scripts().runs(slot) && applies(taker, owner, slot)) {
+      if (held.isPresent()
+          && !taker.scripts().runs(slot)
+          && !exemptions().excuse(findBrokenAssumption(taker, owner, slot))) {
+        Optional<Exemption> reason =
+            findReasonToBegin(taker, owner, held.get())
+                .or(() -> heartbeat3.find(taker, owner, slot.group()));
         require(
-            mayBegin(taker, owner, held.get()) || heartbeat3.explains(taker, owner, slot.group()),
+            exemptions().excuse(reason),
             "row %s: %s starts %s at %s s while it is active on %s",
             Row.of(world),
             taker.name(),
             slot.resource(),
             Time.text(world.now()),
             owner.name());
-        overlaps.add(new Overlap(taker, owner, slot, held.get()));
+        Overlap overlap = new Overlap(taker, owner, slot, held.get());
+        reason.ifPresent(overlap.causes::add);
+        overlaps.add(overlap);
       }
     }
   }
@@ -119,7 +142,8 @@ final class GuaranteeCheck {
     overlaps.removeIf(Overlap::hasEnded);
     for (Overlap overlap : overlaps) {
       require(
-          mayLast(overlap) || heartbeat3.neverYields(),
+          mayLast(overlap)
+              || exemptions().excuse(HEARTBEAT3_NEVER_YIELDS, heartbeat3.neverYields()),
           "row %s: %s is still active on %s and %s at %s s, and neither stops it",
           Row.of(world),
           overlap.slot.resource(),
@@ -133,12 +157,25 @@ final class GuaranteeCheck {
 
   // ---- the guarantee table ----
 
-  /** Whether the table's assumptions hold and the resource is meant for one node at a time. */
-  private boolean applies(Machine taker, Machine owner, ResourceSlot slot) {
-    return !world.hasUnreliableStatus(slot.group())
-        && !slot.runsPerNode(world.newestFileWith(slot.resource()))
-        && !(Row.of(world) == Row.WATCHDOG
-            && (wasWatchdogPaused(owner) || wasWatchdogPaused(taker) || isUnguarded(owner)));
+  private Exemptions exemptions() {
+    return world.verifier().exemptions();
+  }
+
+  /** Empty if the table's assumptions hold and the resource is meant for one node at a time. */
+  private Optional<Exemption> findBrokenAssumption(
+      Machine taker, Machine owner, ResourceSlot slot) {
+    if (slot.runsPerNode(world.newestFileWith(slot.resource()))) {
+      return Optional.of(SERVICE_OF_SEVERAL_NODES);
+    }
+    if (world.hasUnreliableStatus(slot.group())) {
+      return Optional.of(UNRELIABLE_STATUS);
+    }
+    if (Row.of(world) != Row.WATCHDOG) {
+      return Optional.empty();
+    }
+    return wasWatchdogPaused(owner) || wasWatchdogPaused(taker)
+        ? Optional.of(PAUSED_HOST)
+        : Optional.of(STOPPED_WATCHDOG).filter(_ -> isUnguarded(owner));
   }
 
   /** The watchdog has stopped, and the daemon that stands in for it was hung or dead since. */
@@ -152,7 +189,8 @@ final class GuaranteeCheck {
         machine, world.now() - WatchdogTiming.of(world.timing()).takeoverWait().toNanos());
   }
 
-  private boolean mayBegin(Machine taker, Machine owner, ResourceSlot slot) {
+  /** Why the row allows the taker to start a second copy. */
+  private Optional<Exemption> findReasonToBegin(Machine taker, Machine owner, ResourceSlot slot) {
     // Either node may be the one that took over, while the other was still starting its line.
     boolean ownerLost =
         reception.hasTimedOutSince(taker, owner, world.now() - deadtime)
@@ -161,12 +199,29 @@ final class GuaranteeCheck {
         reception.hasTimedOutSince(owner, taker, world.now() - deadtime)
             && taker.startedAt() < history.startedAt(owner, slot);
     return switch (Row.of(world)) {
-      case FENCING, WATCHDOG -> false;
+      case FENCING, WATCHDOG -> Optional.empty();
       case QUORUM ->
-          (ownerLost && (isHungOrDead(owner, slot) || isStillStopping(owner, slot)))
-              || ((ownerLost || takerLost) && (hasJustThawed(taker) || bothReachTiebreaker()));
-      case PLAIN -> ownerLost || takerLost || isLeftOverFromPartition(taker, owner, slot);
+          findFaultOfOwner(owner, slot)
+              .filter(_ -> ownerLost)
+              .or(() -> findReasonForTwoQuorums(taker).filter(_ -> ownerLost || takerLost));
+      case PLAIN ->
+          ownerLost || takerLost
+              ? Optional.of(LOST_HEARTBEATS)
+              : Optional.of(COPY_FROM_PARTITION)
+                  .filter(_ -> isLeftOverFromPartition(taker, owner, slot));
     };
+  }
+
+  private Optional<Exemption> findFaultOfOwner(Machine owner, ResourceSlot slot) {
+    return isHungOrDead(owner, slot)
+        ? Optional.of(HUNG_OR_DEAD_OWNER)
+        : Optional.of(OWNER_STILL_STOPPING).filter(_ -> isStillStopping(owner, slot));
+  }
+
+  private Optional<Exemption> findReasonForTwoQuorums(Machine taker) {
+    return hasJustThawed(taker)
+        ? Optional.of(PAUSED_HOST)
+        : Optional.of(BOTH_REACH_TIEBREAKER).filter(_ -> bothReachTiebreaker());
   }
 
   /**
@@ -176,16 +231,21 @@ final class GuaranteeCheck {
   private boolean isLeftOverFromPartition(Machine taker, Machine owner, ResourceSlot slot) {
     return history.isOrphan(owner, slot)
         && world.now() < owner.startupGraceEnd()
-        && seesAsStarting(taker, owner)
+        && hasReceivedNoReportOf(taker, owner)
         && reception.hasTimedOutSince(taker, owner, history.startedAt(owner, slot))
         && taker.scripts().active().stream()
             .anyMatch(it -> it.group().equals(slot.group()) && taker.scripts().runs(it));
   }
 
-  private static boolean seesAsStarting(Machine observer, Machine peer) {
-    return observer.program().orElseThrow() instanceof EngineProgram ours
-        && ours.engine().peers().stream()
-            .anyMatch(it -> it.name().equals(peer.name()) && !it.state().equals(Peer.ACTIVE));
+  /** A starting daemon reports its copies with the first heartbeat in the state "active". */
+  private boolean hasReceivedNoReportOf(Machine observer, Machine peer) {
+    return world.kind(observer.index()) == NodeProgram.Kind.HEARTBEAT4J
+        && world
+            .verifier()
+            .heartbeats()
+            .findReceived(observer, peer.name())
+            .filter(it -> it.status().state().equals(Peer.ACTIVE))
+            .isEmpty();
   }
 
   /**
@@ -203,14 +263,11 @@ final class GuaranteeCheck {
   private boolean mayLast(Overlap overlap) {
     Machine taker = overlap.taker;
     Machine owner = overlap.owner;
-    boolean apart =
-        reception.hasTimedOutSince(taker, owner, world.now() - keepalive)
-            || reception.hasTimedOutSince(owner, taker, world.now() - keepalive);
-    if (isHungOrDead(owner, overlap.ownerSlot)
-        || isHungOrDead(taker, overlap.slot)
-        || isAdopting(owner, taker, overlap.ownerSlot)
-        || isAdopting(taker, owner, overlap.slot)
-        || (apart && (Row.of(world) == Row.PLAIN || bothReachTiebreaker()))) {
+    Optional<Exemption> cause = findLastingCause(overlap);
+    if (cause.isPresent()) {
+      if (overlap.causes.add(cause.get())) {
+        exemptions().excuse(cause);
+      }
       overlap.idleNanos = 0;
     } else if (!history.isStoppingResource(owner, overlap.ownerSlot)
         && !history.isStoppingResource(taker, overlap.slot)) {
@@ -218,6 +275,24 @@ final class GuaranteeCheck {
     }
     // Each direction can lose heartbeats for almost deadtime without being cut.
     return overlap.idleNanos <= 2 * deadtime;
+  }
+
+  private Optional<Exemption> findLastingCause(Overlap overlap) {
+    Machine taker = overlap.taker;
+    Machine owner = overlap.owner;
+    if (isHungOrDead(owner, overlap.ownerSlot) || isHungOrDead(taker, overlap.slot)) {
+      return Optional.of(HUNG_OR_DEAD_OWNER);
+    }
+    if (isAdopting(owner, taker, overlap.ownerSlot) || isAdopting(taker, owner, overlap.slot)) {
+      return Optional.of(STARTUP_GRACE);
+    }
+    if (!reception.hasTimedOutSince(taker, owner, world.now() - keepalive)
+        && !reception.hasTimedOutSince(owner, taker, world.now() - keepalive)) {
+      return Optional.empty();
+    }
+    return Row.of(world) == Row.PLAIN
+        ? Optional.of(LOST_HEARTBEATS)
+        : Optional.of(BOTH_REACH_TIEBREAKER).filter(_ -> bothReachTiebreaker());
   }
 
   /**
@@ -288,9 +363,9 @@ final class GuaranteeCheck {
   }
 
   private Coverage verdict(Machine taker, Machine owner, ResourceSlot slot) {
-    if (!applies(taker, owner, slot)) {
+    if (findBrokenAssumption(taker, owner, slot).isPresent()) {
       return Coverage.EXCLUDED;
     }
-    return mayBegin(taker, owner, slot) ? Coverage.EXEMPT : Coverage.CHECKED;
+    return findReasonToBegin(taker, owner, slot).isPresent() ? Coverage.EXEMPT : Coverage.CHECKED;
   }
 }

@@ -1,29 +1,23 @@
 package heartbeat4j.sim.checks;
 
 import static heartbeat4j.sim.checks.Acquisitions.key;
+import static heartbeat4j.sim.checks.Exemption.HEARTBEAT3_FINISHES_TAKEOVER;
+import static heartbeat4j.sim.checks.Exemption.HEARTBEAT3_HIDES_TAKEOVER;
+import static heartbeat4j.sim.checks.Exemption.HEARTBEAT3_IGNORES_RESTART;
+import static heartbeat4j.sim.checks.Exemption.HEARTBEAT3_RUNS_UNREPORTED;
+import static heartbeat4j.sim.checks.Exemption.HEARTBEAT3_STARTS_AFTER_RELEASE;
+import static heartbeat4j.sim.checks.Exemption.HEARTBEAT3_TAKES_UNASKED;
 
 import heartbeat4j.protocol.model.policy.Failback;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.sim.world.Machine;
 import heartbeat4j.sim.world.NodeProgram;
 import heartbeat4j.sim.world.World;
+import java.util.Optional;
 
 /**
- * The faults by which a Heartbeat 3 in a mixed pair breaks the guarantee, and when each is exempt.
- * Heartbeat 3:
- *
- * <ul>
- *   <li>stops nothing when it finds a second owner, so the length of an overlap is checked only
- *       after healing (always)
- *   <li>finishes a takeover although its peer is back (always)
- *   <li>acts on the death of a daemon whose successor already reaches it (always)
- *   <li>starts a group after it has handed it over (in runs without faults)
- *   <li>does not report what a killed daemon left running, or what it is still starting (in runs
- *       with faults)
- *   <li>starts a group, or counts it as its own, after its peer has begun to acquire it; this
- *       covers every start by Heartbeat 3 (in runs with faults)
- *   <li>with {@code auto_failback legacy}, reports no takeover (in runs with faults)
- * </ul>
+ * Finds the fault by which a Heartbeat 3 in a mixed pair has broken the guarantee. In runs with
+ * faults, {@link Exemption#HEARTBEAT3_TAKES_UNASKED} covers every start by Heartbeat 3.
  */
 final class Heartbeat3Faults {
   private final World world;
@@ -44,9 +38,9 @@ final class Heartbeat3Faults {
     return world.clusterSetup().hasHeartbeat3();
   }
 
-  boolean explains(Machine taker, Machine owner, GroupName group) {
+  Optional<Exemption> find(Machine taker, Machine owner, GroupName group) {
     if (!world.clusterSetup().hasHeartbeat3()) {
-      return false;
+      return Optional.empty();
     }
     Machine heartbeat = world.kind(taker.index()) == NodeProgram.Kind.HEARTBEAT3 ? taker : owner;
     Machine heartbeat4jNode = world.other(heartbeat);
@@ -63,10 +57,12 @@ final class Heartbeat3Faults {
                 < declaredDead
             && declaredDead < heartbeat4jNode.startedAt();
     if (finishesTakeover || ignoresOurRestart) {
-      return true;
+      return Optional.of(
+          finishesTakeover ? HEARTBEAT3_FINISHES_TAKEOVER : HEARTBEAT3_IGNORES_RESTART);
     }
     if (world.faults().isHarmless()) {
-      return Heartbeat3Safety.hasStartedAfterRelease(heartbeat, group);
+      return Optional.of(HEARTBEAT3_STARTS_AFTER_RELEASE)
+          .filter(_ -> Heartbeat3Safety.hasStartedAfterRelease(heartbeat, group));
     }
 
     boolean runsUnreported = !Heartbeat3Safety.holds(heartbeat, world.group(group));
@@ -77,6 +73,9 @@ final class Heartbeat3Faults {
     boolean legacyTakeover =
         world.clusterSetup().failbacks().contains(Failback.LEGACY)
             && acquisitions.beganAt(key) >= declaredDead;
-    return runsUnreported || takesUnasked || legacyTakeover;
+    if (takesUnasked || runsUnreported) {
+      return Optional.of(takesUnasked ? HEARTBEAT3_TAKES_UNASKED : HEARTBEAT3_RUNS_UNREPORTED);
+    }
+    return Optional.of(HEARTBEAT3_HIDES_TAKEOVER).filter(_ -> legacyTakeover);
   }
 }

@@ -1,5 +1,7 @@
 package heartbeat4j.sim.checks;
 
+import static heartbeat4j.sim.checks.Exemption.HEARTBEAT3_IGNORES_REPORT;
+import static heartbeat4j.sim.checks.Exemption.HEARTBEAT3_LOGS_HARMLESS_ERROR;
 import static heartbeat4j.sim.checks.Verifier.require;
 
 import heartbeat4j.protocol.model.Generation;
@@ -35,14 +37,15 @@ public final class Heartbeat3Safety {
   /** Called when Heartbeat 3 logs an error, which fails a run without faults. */
   public void onErrorLogged(Machine machine, Heartbeat3Error error) {
     require(
-        !world.faults().isHarmless() || isExcused(machine, error),
+        !world.faults().isHarmless()
+            || world.verifier().excuse(HEARTBEAT3_LOGS_HARMLESS_ERROR, isHarmless(machine, error)),
         "%s logs the error %s at %s s",
         machine.name(),
         error,
         Time.text(world.now()));
   }
 
-  private boolean isExcused(Machine machine, Heartbeat3Error error) {
+  private boolean isHarmless(Machine machine, Heartbeat3Error error) {
     return switch (error) {
       // Two Heartbeat 3 nodes log this too after simultaneous commands on both.
       case STANDBY_IGNORED -> true;
@@ -103,9 +106,11 @@ public final class Heartbeat3Safety {
       boolean within = local ? scope.includesLocal() : scope.includesForeign();
       require(
           !within
-              || world.hasUnreliableStatus(group.name())
               || !machine.scripts().runsAny(group.name())
-              || isFalseReportHarmless(machine, group),
+              || world.verifier().excuseUnreliableStatus(group.name())
+              || world
+                  .verifier()
+                  .excuse(HEARTBEAT3_IGNORES_REPORT, isFalseReportHarmless(machine, group)),
           "%s %s while %s runs on it at %s s",
           machine.name(),
           reason,

@@ -1,5 +1,9 @@
 package heartbeat4j.sim.checks;
 
+import static heartbeat4j.sim.checks.Exemption.HEARTBEAT3_TAKES_OVER_AFTER_STALL;
+import static heartbeat4j.sim.checks.Exemption.LEASE_AFTER_LOST_HEARTBEATS;
+import static heartbeat4j.sim.checks.Exemption.LEASE_OF_PAUSED_HOST;
+import static heartbeat4j.sim.checks.Exemption.LEASE_RENEWED_BY_NEW_DAEMON;
 import static heartbeat4j.sim.checks.Verifier.require;
 
 import heartbeat4j.protocol.model.resource.GroupName;
@@ -12,9 +16,7 @@ import java.util.function.ToLongBiFunction;
 
 /**
  * Checks that the leased virtual IPs of a stalled or dead daemon expire before another node adds
- * them. There are two main exemptions: heartbeats were lost for so long beforehand that the other
- * node could not know when the lease ends; or the daemon restarted during the takeover, renewed the
- * lease once more, and died.
+ * them.
  */
 final class LeaseSafety {
   private final World world;
@@ -38,16 +40,12 @@ final class LeaseSafety {
     boolean leased =
         world.kind(owner.index()) == NodeProgram.Kind.HEARTBEAT4J && owner.leases().isInForce();
     boolean address = slot.isAddress();
-    if (!address || !leased || owner.isResponsive() || world.hasUnreliableStatus(group)) {
+    if (!address || !leased || owner.isResponsive()) {
       return;
     }
     // The kernel's clock stops in a suspend, and no daemon is left to remove the address.
-    if (!owner.daemonRuns() && owner.suspendedAt() >= owner.leases().lastBeat()) {
-      return;
-    }
-    if (owner.startedAt() > acquisitions.beganAt(Acquisitions.key(taker, group))) {
-      return;
-    }
+    boolean suspended = !owner.daemonRuns() && owner.suspendedAt() >= owner.leases().lastBeat();
+    boolean restarted = owner.startedAt() > acquisitions.beganAt(Acquisitions.key(taker, group));
     long deadtime = world.timing().deadtime().toNanos();
     long silent = silence.applyAsLong(taker, owner);
     // A Heartbeat 3 that has stalled takes over before it reads its queued packets.
@@ -56,8 +54,14 @@ final class LeaseSafety {
     long spare = Math.max(0, deadtime - owner.leases().expiryNanosMax());
     long lost = owner.leases().lastBeat() - (world.now() - silent);
     // A VM pause prolongs the lease by its length, and neither node can know.
+    boolean paused = lost + owner.leases().frozenSinceLastBeat() > spare;
+    Verifier verifier = world.verifier();
     require(
-        hasty || lost + owner.leases().frozenSinceLastBeat() > spare,
+        verifier.excuse(LEASE_AFTER_LOST_HEARTBEATS, lost > spare)
+            || verifier.excuse(LEASE_OF_PAUSED_HOST, paused || suspended)
+            || verifier.excuse(LEASE_RENEWED_BY_NEW_DAEMON, restarted)
+            || verifier.excuse(HEARTBEAT3_TAKES_OVER_AFTER_STALL, hasty)
+            || verifier.excuseUnreliableStatus(group),
         "%s runs on %s at %s s while %s, which stands still, has it until its lease ends",
         group,
         taker.name(),

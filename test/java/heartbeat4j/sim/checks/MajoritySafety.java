@@ -1,5 +1,6 @@
 package heartbeat4j.sim.checks;
 
+import static heartbeat4j.sim.checks.Exemption.PAUSED_HOST;
 import static heartbeat4j.sim.checks.Verifier.require;
 
 import heartbeat4j.protocol.model.policy.Timing;
@@ -7,7 +8,6 @@ import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.resource.Verb;
 import heartbeat4j.sim.world.Machine;
-import heartbeat4j.sim.world.Row;
 import heartbeat4j.sim.world.Time;
 import heartbeat4j.sim.world.World;
 import java.util.function.ToLongBiFunction;
@@ -52,30 +52,6 @@ public final class MajoritySafety {
         machine.name(),
         group);
     requireMajority(machine, group);
-    world.others(machine).forEach(other -> requireNoOtherOwner(machine, other, group));
-  }
-
-  /** Even where nothing runs twice, two daemons must not both count a group as their own. */
-  private void requireNoOtherOwner(Machine taker, Machine other, GroupName group) {
-    long since = world.now() - voteTimeout();
-    boolean allowed =
-        Row.of(world) != Row.FENCING
-            && (Row.of(world) == Row.PLAIN
-                || history.wasFrozen(taker, since)
-                || history.wasFrozen(other, since));
-    require(
-        allowed || !other.isResponsive() || !claims(other, group),
-        "%s starts %s at %s s while %s claims it",
-        taker.name(),
-        group,
-        Time.text(world.now()),
-        other.name());
-  }
-
-  private static boolean claims(Machine machine, GroupName group) {
-    return machine.status().stream()
-        .flatMap(status -> status.groups().stream())
-        .anyMatch(view -> view.name().equals(group) && view.claimed());
   }
 
   private void requireMajority(Machine machine, GroupName group) {
@@ -83,7 +59,10 @@ public final class MajoritySafety {
     long reached = countReachable(machine, limit);
     // A frozen machine cannot know how old its votes are.
     require(
-        hasQuorum(machine, reached) || history.wasFrozen(machine, world.now() - limit),
+        hasQuorum(machine, reached)
+            || world
+                .verifier()
+                .excuse(PAUSED_HOST, history.wasFrozen(machine, world.now() - limit)),
         "%s starts %s at %s s, and has heard only %d of %d within deadtime",
         machine.name(),
         group,

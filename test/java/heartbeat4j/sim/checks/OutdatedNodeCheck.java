@@ -1,5 +1,6 @@
 package heartbeat4j.sim.checks;
 
+import static heartbeat4j.sim.checks.Exemption.KEPT_BY_OUTDATED_NODE;
 import static heartbeat4j.sim.checks.Verifier.require;
 
 import heartbeat4j.protocol.model.resource.Resource;
@@ -51,17 +52,20 @@ public final class OutdatedNodeCheck {
     Resource resource = slot.resource();
     int volume = world.changes().volumeOn(machine, resource);
     Set<ResourceSlot> kept = informed.get(machine.index());
-    if (kept == null || kept.contains(slot) || !world.changes().isOutdated(machine)) {
+    if (kept == null || !world.changes().isOutdated(machine)) {
       return;
     }
+    boolean configured =
+        world.groups().stream().flatMap(it -> it.resources().stream()).anyMatch(resource::isSameAs);
     require(
-        world.groups().stream().flatMap(it -> it.resources().stream()).anyMatch(resource::isSameAs),
+        configured || world.verifier().excuse(KEPT_BY_OUTDATED_NODE, kept.contains(slot)),
         "the outdated node %s starts the removed resource %s at %s s",
         machine.name(),
         resource,
         Time.text(world.now()));
     require(
-        volume == world.changes().newestVolume(resource),
+        volume == world.changes().newestVolume(resource)
+            || world.verifier().excuse(KEPT_BY_OUTDATED_NODE, kept.contains(slot)),
         "the outdated node %s starts %s on the old volume %d at %s s",
         machine.name(),
         resource,

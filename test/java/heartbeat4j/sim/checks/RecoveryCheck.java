@@ -1,16 +1,21 @@
 package heartbeat4j.sim.checks;
 
+import static heartbeat4j.sim.checks.Exemption.ANOTHER_NODE_FAILS;
+import static heartbeat4j.sim.checks.Exemption.EARLIER_VERSION;
+import static heartbeat4j.sim.checks.Exemption.NO_MAJORITY;
+import static heartbeat4j.sim.checks.Exemption.NO_NODE_MAY_RUN_IT;
+
 import heartbeat4j.protocol.model.policy.WatchdogTiming;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.sim.faults.RestartChaos;
 import heartbeat4j.sim.world.Machine;
 import heartbeat4j.sim.world.Row;
-import heartbeat4j.sim.world.SimulatedFences;
 import heartbeat4j.sim.world.Time;
 import heartbeat4j.sim.world.World;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -19,11 +24,16 @@ import java.util.TreeMap;
  * does not count.
  */
 public final class RecoveryCheck {
+  /** The time for which one group has been down, apart from the waits that have no fixed length. */
+  private static final class Outage {
+    long countedNanos;
+    long fenceDelayNanos;
+  }
+
   private final World world;
   private final DocumentedWaits waits;
 
-  /** For each group that is down, the time that counts against the bound. */
-  private final Map<GroupName, Long> outages = new TreeMap<>();
+  private final Map<GroupName, Outage> outages = new TreeMap<>();
 
   /** The daemon process of each present machine at the last sample. */
   private final Map<Integer, Long> processIds = new TreeMap<>();
@@ -51,8 +61,7 @@ public final class RecoveryCheck {
   public void expectServiceFrom(List<Machine> machines) {
     present = machines;
     outages.clear();
-    // The manual promises nothing for a cluster with an earlier release or Heartbeat 3.
-    if (!sampling && !world.mayUseHeartbeat3Protocol()) {
+    if (!sampling && !world.verifier().excuse(EARLIER_VERSION, world.mayUseHeartbeat3Protocol())) {
       sampling = true;
       sample(0);
     }
@@ -67,7 +76,7 @@ public final class RecoveryCheck {
     if (!sampling) {
       return;
     }
-    if (daemonHasEnded()) {
+    if (world.verifier().excuse(ANOTHER_NODE_FAILS, daemonHasEnded() && !outages.isEmpty())) {
       outages.clear();
     }
     List<Machine> up = present.stream().filter(Machine::daemonRuns).toList();
@@ -76,7 +85,7 @@ public final class RecoveryCheck {
       if (runs || !canRun(group, up)) {
         outages.remove(group.name());
       } else {
-        count(group, waits.anyApplies(group, up) ? 0 : elapsed);
+        count(group, up, elapsed);
       }
     }
     long step = world.timing().keepalive().toNanos() / (outages.isEmpty() ? 1 : 4);
@@ -94,29 +103,29 @@ public final class RecoveryCheck {
   }
 
   private boolean canRun(Group group, List<Machine> up) {
-    return (!world.clusterSetup().requiresMajority() || 2 * up.size() > world.machines().size())
-        && world.eligibleOwners(group).stream()
+    boolean majority =
+        !world.clusterSetup().requiresMajority() || 2 * up.size() > world.machines().size();
+    boolean owner =
+        world.eligibleOwners(group).stream()
             .anyMatch(it -> up.contains(it) && world.changes().hasNewestDefinition(it, group));
+    return !world.verifier().excuse(NO_MAJORITY, !majority)
+        && !world.verifier().excuse(NO_NODE_MAY_RUN_IT, !owner);
   }
 
-  private void count(Group group, long nanos) {
-    long down = outages.merge(group.name(), nanos, Long::sum);
-    long bound = boundWithoutFencing(world) + fenceDelays();
-    if (down > bound) {
+  private void count(Group group, List<Machine> up, long nanos) {
+    Outage outage = outages.computeIfAbsent(group.name(), _ -> new Outage());
+    Set<Exemption> excuses = waits.find(group, up);
+    if (excuses.isEmpty()) {
+      excuses = waits.findFenceDelay(up, outage.fenceDelayNanos);
+      outage.fenceDelayNanos += excuses.isEmpty() ? 0 : nanos;
+    }
+    world.verifier().exemptions().recordOutage(nanos, excuses);
+    outage.countedNanos += excuses.isEmpty() ? nanos : 0;
+    long bound = boundWithoutFencing(world);
+    if (outage.countedNanos > bound) {
       throw new Violation(
           "row %s: %s is still down at %s s, more than %s s after the faults and waits"
               .formatted(Row.of(world), group.name(), Time.text(world.now()), Time.text(bound)));
     }
-  }
-
-  /**
-   * Only a pair delays fencing: five times after a local fault, counted from when a peer with the
-   * worst local health, which triples deadtime, would declare this node dead.
-   */
-  private long fenceDelays() {
-    long delay = world.fences().map(SimulatedFences::delay).orElse(0L);
-    return world.clusterSetup().isMultiNode() || delay == 0
-        ? 0
-        : 5 * delay + 2 * world.timing().deadtime().toNanos();
   }
 }

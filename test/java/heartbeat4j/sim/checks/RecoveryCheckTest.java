@@ -115,6 +115,123 @@ class RecoveryCheckTest {
                 """);
   }
 
+  @Test
+  void scriptOfAnotherGroupDoesNotExcuseAnOutage() {
+    assertViolation(
+        "row PLAIN: web is still down",
+        """
+        groups_move alone
+        script_timeout default
+        group alice web
+        group bob mail
+        > start alice
+        > start bob
+        > run 5s
+        > slow mail on alice start 50
+        > move mail alice on alice
+        > die web on alice
+        > expect-recovery
+        > run 30s
+        """);
+  }
+
+  @Test
+  void failedStopOfAnotherGroupDoesNotExcuseAnOutage() {
+    assertViolation(
+        "row PLAIN: web is still down",
+        """
+        groups_move alone
+        script_timeout default
+        group alice web
+        group bob mail
+        > start alice
+        > start bob
+        > run 5s
+        > fail mail on bob stop 1
+        > move mail alice on alice
+        > die web on alice
+        > expect-recovery
+        > run 30s
+        """);
+  }
+
+  @Test
+  void settingsOfAnotherGroupDoNotExcuseAnOutage() {
+    assertViolation(
+        "row PLAIN: web is still down",
+        """
+        groups_move alone
+        script_timeout default
+        group alice web
+        group bob mail
+        > start alice
+        > start bob
+        > run 5s
+        > ha alice disabled mail on
+        > ha alice maintenance mail on
+        > die web on alice
+        > expect-recovery
+        > run 30s
+        """);
+  }
+
+  @Test
+  void standbyOfOneNodeDoesNotExcuseAnOutage() {
+    assertViolation(
+        "row PLAIN: web is still down",
+        """
+        groups_move alone
+        script_timeout default
+        group alice web
+        group bob mail
+        > start alice
+        > start bob
+        > run 5s
+        > ha alice standby bob on
+        > die web on alice
+        > expect-recovery
+        > run 30s
+        """);
+  }
+
+  @Test
+  void pairWithoutALocalFaultGetsThreeFenceDelaysOnly() {
+    assertViolation(
+        "row FENCING: web is still down",
+        """
+        stonith 1
+        fence_delay 10
+        group alice web
+        > start alice
+        > start bob
+        > run 5s
+        > kill alice
+        > pause bob
+        > expect-recovery
+        > run 70s
+        """);
+  }
+
+  @Test
+  void fenceDelayDoesNotExcuseAnOutageWhileBothNodesAreInContact() {
+    assertViolation(
+        "row FENCING: web is still down",
+        """
+        stonith 1
+        fence_delay 10
+        groups_move alone
+        script_timeout default
+        group alice web
+        group bob mail
+        > start alice
+        > start bob
+        > run 5s
+        > die web on alice
+        > expect-recovery
+        > run 30s
+        """);
+  }
+
   private static void assertViolation(String expected, String scenario) {
     String message =
         assertThrows(Violation.class, () -> Scenario.play(scenario.lines().toList())).getMessage();

@@ -1,6 +1,9 @@
 package heartbeat4j.sim.checks;
 
+import static heartbeat4j.sim.checks.Exemption.ADDRESS_IN_MAINTENANCE;
+
 import heartbeat4j.protocol.model.policy.Check;
+import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.resource.Verb;
 import heartbeat4j.sim.world.Machine;
@@ -56,14 +59,18 @@ public final class RequiredCheckSafety {
     if (verb == Verb.STATUS) {
       lastStatusCall.put(Acquisitions.key(machine, group), world.now());
     }
-    if (verb != Verb.START || (slot.isAddress() && isInMaintenance(machine, group))) {
+    if (verb != Verb.START) {
       return;
     }
     long decided = lastStatusCall.getOrDefault(Acquisitions.key(machine, group), 0L);
     for (Check check : required) {
       Results known = results.get(key(machine, check));
       Verifier.require(
-          !check.appliesTo(group) || (known != null && decided <= known.permittedUntil()),
+          !check.appliesTo(group)
+              || (known != null && decided <= known.permittedUntil())
+              || world
+                  .verifier()
+                  .excuse(ADDRESS_IN_MAINTENANCE, isAddressInMaintenance(machine, slot)),
           "%s starts %s at %s s without its required check %s",
           machine.name(),
           slot.resource(),
@@ -72,8 +79,9 @@ public final class RequiredCheckSafety {
     }
   }
 
-  private static boolean isInMaintenance(Machine machine, GroupName group) {
-    return machine.status().filter(it -> it.admin().unmanaged().contains(group)).isPresent();
+  private boolean isAddressInMaintenance(Machine machine, ResourceSlot slot) {
+    List<Group> lines = TiedLines.sharingResources(machine.groups(), slot.line());
+    return slot.isAddress() && world.verifier().admin().isAnyUnmanaged(machine, lines);
   }
 
   private static String key(Machine machine, Check check) {

@@ -15,14 +15,17 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Checks the role notifications sent to operators' scripts: each reports a real change or repeats
- * MASTER, and once the cluster has settled the last one matches what runs.
+ * Checks the role notifications sent to operators' scripts: each reports a real change, or repeats
+ * MASTER as {@link RepeatedMasterCheck} allows, and once the cluster has settled the last one
+ * matches what runs.
  */
 public final class RoleNotificationSafety {
   private final World world;
+  private final RepeatedMasterCheck repeatedMasters;
   private final Map<String, Role> lastRoles = new TreeMap<>();
 
-  RoleNotificationSafety(World world) {
+  RoleNotificationSafety(World world, RepeatedMasterCheck repeatedMasters) {
+    this.repeatedMasters = repeatedMasters;
     this.world = world;
   }
 
@@ -43,6 +46,9 @@ public final class RoleNotificationSafety {
         notification.group(),
         notification.before().map(Role::name).orElse("nothing"),
         before.map(Role::name).orElse("nothing"));
+    if (notification.before().equals(Optional.of(notification.role()))) {
+      repeatedMasters.onRepeated(machine, notification.group());
+    }
   }
 
   /** After a clean exit, the last notification for each group, if any, must be STOP. */

@@ -1,5 +1,11 @@
 package heartbeat4j.sim.checks;
 
+import static heartbeat4j.sim.checks.Exemption.HEARTBEAT3_STOPS_OUT_OF_ORDER;
+import static heartbeat4j.sim.checks.Exemption.STOP_AFTER_FAILED_START;
+import static heartbeat4j.sim.checks.Exemption.STOP_AFTER_SPLIT;
+import static heartbeat4j.sim.checks.Exemption.STOP_BELOW_SHARED_RESOURCE;
+import static heartbeat4j.sim.checks.Exemption.STOP_IN_PLACE;
+import static heartbeat4j.sim.checks.Exemption.STOP_OF_MANUAL_COPY;
 import static heartbeat4j.sim.checks.Verifier.require;
 
 import heartbeat4j.protocol.model.resource.Group;
@@ -13,6 +19,7 @@ import heartbeat4j.sim.world.World;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -20,15 +27,7 @@ import java.util.stream.IntStream;
 /**
  * Checks on one host that a resource never stops while one to its right runs. A resource is to the
  * right of those that ran to its left when it started, and of those in the line that the host has
- * recorded for its group. The exceptions are those of the manual:
- *
- * <ul>
- *   <li>Addresses and stateless resources change in place.
- *   <li>A haresources that names both, but splits or reorders them, ends the dependency.
- *   <li>A resource that several lines name stops with the last of them.
- *   <li>An added resource is stopped alone if its start has failed.
- *   <li>A resource that an operator has started is unknown to the daemon until it is probed.
- * </ul>
+ * recorded for its group.
  */
 public final class StopOrderCheck {
   private static final Set<String> IN_PLACE =
@@ -75,26 +74,53 @@ public final class StopOrderCheck {
 
   void onStopLaunched(GroupName group, ResourceSlot slot) {
     Resource stopping = slot.resource();
-    // Heartbeat 3 continues to the left after a failed stop.
-    if (changesInPlace(stopping) || world.kind(machine.index()) == NodeProgram.Kind.HEARTBEAT3) {
-      return;
-    }
     Group recorded = machine.marks().get(group);
-    boolean isRecorded = recorded != null && starts.containsKey(slot) && hasStarted(slot);
     starts.forEach(
         (other, start) -> {
           Resource user = other.resource();
-          boolean isToItsRight =
-              (isRecorded && isLeftOf(stopping, user, recorded))
-                  || stillDependsOn(stopping, user, start);
+          boolean inLine =
+              recorded != null
+                  && machine.scripts().runs(slot)
+                  && isLeftOf(stopping, user, recorded);
+          boolean onTop = start.below().stream().anyMatch(stopping::isSameAs);
           require(
-              !isToItsRight || !machine.scripts().runs(other) || isShared(user, start),
+              !machine.scripts().runs(other)
+                  || !(inLine || onTop)
+                  || world.verifier().exemptions().excuse(findExemption(slot, user, start, inLine)),
               "%s stops %s at %s s while %s runs to its right",
               machine.name(),
               stopping,
               Time.text(world.now()),
               user);
         });
+  }
+
+  /**
+   * Why the resource may stop although the user runs to its right.
+   *
+   * @param inLine the user is to its right in the line that the host has recorded
+   */
+  private Optional<Exemption> findExemption(
+      ResourceSlot slot, Resource user, Start start, boolean inLine) {
+    if (changesInPlace(slot.resource())) {
+      return Optional.of(STOP_IN_PLACE);
+    }
+    if (world.kind(machine.index()) == NodeProgram.Kind.HEARTBEAT3) {
+      return Optional.of(HEARTBEAT3_STOPS_OUT_OF_ORDER);
+    }
+    if (isShared(user, start)) {
+      return Optional.of(STOP_BELOW_SHARED_RESOURCE);
+    }
+    if (stillDependsOn(slot.resource(), user, start)) {
+      return Optional.empty();
+    }
+    if (!inLine) {
+      return Optional.of(STOP_AFTER_SPLIT);
+    }
+    if (!starts.containsKey(slot)) {
+      return Optional.of(STOP_OF_MANUAL_COPY);
+    }
+    return hasStarted(slot) ? Optional.empty() : Optional.of(STOP_AFTER_FAILED_START);
   }
 
   private static boolean changesInPlace(Resource resource) {

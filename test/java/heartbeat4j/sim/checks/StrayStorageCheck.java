@@ -1,8 +1,10 @@
 package heartbeat4j.sim.checks;
 
+import static heartbeat4j.sim.checks.Exemption.STATUS_IN_MAINTENANCE;
+import static heartbeat4j.sim.checks.Exemption.STRAY_COPY_AFTER_TIMEOUT;
+import static heartbeat4j.sim.checks.Exemption.STRAY_COPY_ON_OTHER_NODE;
 import static heartbeat4j.sim.checks.Verifier.require;
 
-import heartbeat4j.protocol.model.AdminSetting;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.model.status.Status;
@@ -64,9 +66,9 @@ final class StrayStorageCheck {
         .filter(it -> machine.scripts().runs(it))
         .filter(it -> world.verifier().admin().wasStartedByHand(machine, it))
         .filter(it -> isStorage(it.resource()))
-        .filter(it -> searches(machine) && mayOwn(machine, it.line()))
-        .filter(it -> !world.hasUnreliableStatus(it.group()) && isCalledStopped(machine, it))
+        .filter(it -> isSettled(machine) && isCalledStopped(machine, it))
         .filter(it -> !Verdicts.subjectsOf(machine, "stray_resource").contains(it.group().text()))
+        .filter(it -> !isExempt(machine, it))
         .toList();
   }
 
@@ -85,17 +87,22 @@ final class StrayStorageCheck {
                     .mapToObj(index -> new ResourceSlot(line, index)));
   }
 
-  /** Nothing is searched in maintenance, and a status call that has hung delays the next one. */
-  private boolean searches(Machine machine) {
-    long since = world.now() - WAIT_AFTER_TIMEOUT - world.limits().status().toNanos();
+  private boolean isSettled(Machine machine) {
     return machine.isResponsive()
         && machine.status().filter(Status::settled).isPresent()
-        && world.machines().stream().allMatch(it -> it.groups().equals(machine.groups()))
-        && machine.admin().read().unprobed().isEmpty()
-        && machine.admin().activeSettings().stream()
-            .noneMatch(it -> it.kind() == AdminSetting.Kind.MAINTENANCE)
-        && machine.groups().stream()
-            .noneMatch(it -> machine.scripts().hasFailedStatusSince(it.name(), since));
+        && world.machines().stream().allMatch(it -> it.groups().equals(machine.groups()));
+  }
+
+  private boolean isExempt(Machine machine, ResourceSlot slot) {
+    long since = world.now() - WAIT_AFTER_TIMEOUT - world.limits().status().toNanos();
+    boolean hasHung =
+        machine.groups().stream()
+            .anyMatch(it -> machine.scripts().hasFailedStatusSince(it.name(), since));
+    Verifier verifier = world.verifier();
+    return verifier.excuse(STATUS_IN_MAINTENANCE, !machine.admin().read().unprobed().isEmpty())
+        || verifier.excuse(STRAY_COPY_ON_OTHER_NODE, !mayOwn(machine, slot.line()))
+        || verifier.excuse(STRAY_COPY_AFTER_TIMEOUT, hasHung)
+        || verifier.excuseUnreliableStatus(slot.group());
   }
 
   private static boolean mayOwn(Machine machine, Group line) {

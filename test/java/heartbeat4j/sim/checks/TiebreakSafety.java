@@ -1,5 +1,6 @@
 package heartbeat4j.sim.checks;
 
+import static heartbeat4j.sim.checks.Exemption.PAUSED_HOST;
 import static heartbeat4j.sim.checks.Verifier.require;
 
 import heartbeat4j.protocol.model.resource.Group;
@@ -39,19 +40,22 @@ final class TiebreakSafety {
   }
 
   void onScriptLaunched(Machine machine, GroupName group, Verb verb) {
-    if (!isEnabled() || verb != Verb.START || world.hasUnreliableStatus(group)) {
+    if (!isEnabled() || verb != Verb.START) {
       return;
     }
     Machine other = world.other(machine);
     long silent = silence.applyAsLong(machine, other);
     boolean missed = silent >= world.timing().deadtime().toNanos() * DRIFT_FACTOR;
     boolean taken = other.scripts().runsAny(group) && !machine.scripts().runsAny(group);
-    if (!missed || !taken || history.wasFrozen(machine, world.now() - world.tiebreakHoldNanos())) {
+    if (!missed || !taken) {
       return;
     }
     long reached = countReachable(machine, world.now() - silent);
+    boolean paused = history.wasFrozen(machine, world.now() - world.tiebreakHoldNanos());
     require(
-        reached >= world.tiebreaker().repliesNeeded(),
+        reached >= world.tiebreaker().repliesNeeded()
+            || world.verifier().excuse(PAUSED_HOST, paused)
+            || world.verifier().excuseUnreliableStatus(group),
         "%s starts %s at %s s, which runs on %s; it misses that for %s s and reaches %d of"
             + " %d tie-breakers",
         machine.name(),
@@ -87,7 +91,9 @@ final class TiebreakSafety {
       GroupName name = group.name();
       boolean stops = history.isReleasing(machine, group, from);
       require(
-          !machine.scripts().runsAny(name) || stops || world.hasUnreliableStatus(name),
+          !machine.scripts().runsAny(name)
+              || stops
+              || world.verifier().excuseUnreliableStatus(name),
           "%s keeps %s at %s s, in touch with nobody for %s s",
           machine.name(),
           name,

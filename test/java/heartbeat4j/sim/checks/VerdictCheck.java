@@ -1,8 +1,14 @@
 package heartbeat4j.sim.checks;
 
+import static heartbeat4j.sim.checks.Exemption.EARLIER_VERSION;
+import static heartbeat4j.sim.checks.Exemption.STATUS_IN_MAINTENANCE;
+import static heartbeat4j.sim.checks.Exemption.STATUS_OF_COPY_ON_SILENT_NODE;
+import static heartbeat4j.sim.checks.Exemption.STATUS_OF_DISABLED_GROUP;
+import static heartbeat4j.sim.checks.Exemption.STATUS_OF_NEW_DAEMON;
+import static heartbeat4j.sim.checks.Exemption.STATUS_OF_UNMONITORED_SERVICE;
+import static heartbeat4j.sim.checks.Exemption.STATUS_WITHOUT_CONTACT;
 import static heartbeat4j.sim.checks.Verifier.require;
 
-import heartbeat4j.protocol.model.AdminSetting;
 import heartbeat4j.protocol.model.policy.Monitor;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupName;
@@ -30,7 +36,7 @@ import java.util.stream.Stream;
  * as running.
  *
  * <p>A group is not checked while its status script lies, while one of its services has crashed
- * without a monitor, while a node runs Heartbeat 3, or while an operator has disabled any group.
+ * without a monitor, while a node runs Heartbeat 3, or while an operator has disabled it.
  */
 public final class VerdictCheck {
   private static final long TRANSITION_MAX = 30 * Time.SECOND;
@@ -49,8 +55,11 @@ public final class VerdictCheck {
   /** When the only fault of a line was last a second copy that the machine could not notice. */
   private final Map<Observation, Long> unnoticeableAt = new HashMap<>();
 
-  /** When the nodes last had different files or settings, or one of them was absent. */
+  /** When the nodes last had different files, or one of them was absent. */
   private long dividedAt;
+
+  /** When a node was last in maintenance, or had yet to probe after it. */
+  private long maintainedAt;
 
   VerdictCheck(World world, Reception reception, ActivityHistory history) {
     this.world = world;
@@ -68,14 +77,11 @@ public final class VerdictCheck {
 
   /** Called when a node stores its settings, so that no disabling falls between two samples. */
   public void settingsChanged() {
-    if (world.machines().stream().anyMatch(VerdictCheck::hasDisabledGroup)) {
-      wrongSince.clear();
-    }
+    wrongSince.keySet().removeIf(this::isDisabled);
   }
 
-  private static boolean hasDisabledGroup(Machine machine) {
-    return machine.admin().activeSettings().stream()
-        .anyMatch(it -> it.kind() == AdminSetting.Kind.DISABLED);
+  private boolean isDisabled(Group line) {
+    return world.machines().stream().anyMatch(it -> world.verifier().admin().isDisabled(it, line));
   }
 
   private boolean runsOnce(Group line) {
@@ -93,6 +99,9 @@ public final class VerdictCheck {
     strayStorage.sample();
     if (!world.machines().stream().allMatch(this::isInStep)) {
       dividedAt = world.now();
+    }
+    if (world.machines().stream().anyMatch(it -> !it.admin().read().unprobed().isEmpty())) {
+      maintainedAt = world.now();
     }
     for (Group line : world.groups()) {
       if (runsOnce(line) || isExempt(line)) {
@@ -125,27 +134,23 @@ public final class VerdictCheck {
   }
 
   private boolean isInStep(Machine machine) {
-    return machine.isResponsive()
-        && machine.groups().equals(world.groups())
-        && machine.admin().read().unprobed().isEmpty()
-        && machine.admin().activeSettings().isEmpty();
+    return machine.isResponsive() && machine.groups().equals(world.groups());
   }
 
   private boolean isExempt(Group line) {
-    if (world.hasUnreliableStatus(line.name())) {
-      return true;
-    }
-    boolean monitored = monitors(line).findAny().isPresent();
-    for (Machine machine : world.machines()) {
-      boolean heartbeat3 =
-          world.kind(machine.index()) == NodeProgram.Kind.HEARTBEAT3 && machine.daemonRuns();
-      if (hasDisabledGroup(machine)
-          || heartbeat3
-          || (!monitored && machine.scripts().hasCrashedSince(line.name(), 0))) {
-        return true;
-      }
-    }
-    return false;
+    boolean crashedUnnoticed =
+        monitors(line).findAny().isEmpty()
+            && world.machines().stream()
+                .anyMatch(it -> it.scripts().hasCrashedSince(line.name(), 0));
+    boolean heartbeat3 =
+        world.machines().stream()
+            .anyMatch(
+                it -> world.kind(it.index()) == NodeProgram.Kind.HEARTBEAT3 && it.daemonRuns());
+    Verifier verifier = world.verifier();
+    return verifier.excuse(STATUS_OF_DISABLED_GROUP, isDisabled(line))
+        || verifier.excuse(STATUS_OF_UNMONITORED_SERVICE, crashedUnnoticed)
+        || verifier.excuse(EARLIER_VERSION, heartbeat3)
+        || verifier.excuseUnreliableStatus(line.name());
   }
 
   private Stream<Monitor> monitors(Group line) {
@@ -164,9 +169,12 @@ public final class VerdictCheck {
 
   private void requireAlarm(Machine machine, Group line) {
     long since = world.now() - bound(line);
-    if (!hasRunSince(machine, since)
+    Verifier verifier = world.verifier();
+    if (!machine.isResponsive()
         || !machine.groups().contains(line)
-        || hasBecomeNoticeableSince(machine, line, since)) {
+        || verifier.excuse(STATUS_OF_NEW_DAEMON, !hasRunSince(machine, since))
+        || verifier.excuse(
+            STATUS_OF_COPY_ON_SILENT_NODE, hasBecomeNoticeableSince(machine, line, since))) {
       return;
     }
     StatusDocument document = Verdicts.document(machine).orElseThrow();
@@ -174,7 +182,10 @@ public final class VerdictCheck {
     Verdict ofGroup =
         problems.forGroup(document, document.findGroup(line.name().text()).orElseThrow()).verdict();
     require(
-        allInContactSince(since) ? ofGroup == Verdict.CRITICAL : problems.verdict() != Verdict.OK,
+        problems.verdict() != Verdict.OK
+            && (ofGroup == Verdict.CRITICAL
+                || verifier.excuse(STATUS_WITHOUT_CONTACT, !allInContactSince(since))
+                || verifier.excuse(STATUS_IN_MAINTENANCE, maintainedAt >= since)),
         "%s reports %s at %s s, but %s has not run exactly once since %s s",
         machine.name(),
         ofGroup,

@@ -98,6 +98,24 @@ class VerdictTest {
   }
 
   @Test
+  void unnoticedCopyIsAViolationWhileAnotherGroupIsDisabled() {
+    String scenario =
+        """
+        > start alice
+        > start bob
+        > run 600s
+        > ha alice disabled mail on
+        > by-hand web on bob
+        > run 60s
+        """;
+
+    String message =
+        assertThrows(Violation.class, () -> Scenario.play(scenario.lines().toList())).getMessage();
+
+    assertTrue(message.contains("but web has not run exactly once"), message);
+  }
+
+  @Test
   void monitorOnOnlyOneNodeIsAWarningOnBoth() {
     start();
     world.checks().monitor(List.of(MONITOR));

@@ -1,8 +1,18 @@
 package heartbeat4j.sim.checks;
 
+import static heartbeat4j.sim.checks.Exemption.PARALLEL_ADDRESSES;
+import static heartbeat4j.sim.checks.Exemption.START_AFTER_UNNOTICED_LOSS;
+import static heartbeat4j.sim.checks.Exemption.UNRELIABLE_STATUS;
+
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.message.Message;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.resource.Verb;
+import heartbeat4j.protocol.model.step.Action;
+import heartbeat4j.protocol.model.step.Event;
+import heartbeat4j.protocol.model.step.StateChange;
+import heartbeat4j.sim.checks.HeartbeatLog.Heartbeat;
 import heartbeat4j.sim.trace.ModelConformance;
 import heartbeat4j.sim.world.Machine;
 import heartbeat4j.sim.world.Operation;
@@ -23,7 +33,7 @@ import java.util.stream.IntStream;
  * its resources start left to right; {@link StopOrderCheck} checks that they stop right to left.
  * {@code SimulatedProcess} checks that a node that stalled for longer than deadtime claims nothing
  * before it begins a new generation. {@link ModelConformance} checks each step of the voting
- * protocol. Liveness: see {@link Liveness}.
+ * protocol. Liveness: see {@link Liveness}. {@link Exemption} lists what the checks excuse.
  */
 public final class Verifier {
 
@@ -48,13 +58,20 @@ public final class Verifier {
   private final OutdatedNodeCheck outdatedNodes;
   private final ModelConformance model;
   private final VerdictCheck verdicts;
+  private final OwnerReportCheck ownerReports;
+  private final RepeatedMasterCheck repeatedMasters;
+  private final FlapHolds flapHolds;
+  private final HeartbeatLog heartbeats = new HeartbeatLog();
+  private final Exemptions exemptions = new Exemptions();
   private Consumer<Operation> observer = _ -> {};
 
   public Verifier(World world) {
     this.world = world;
     this.reception = new Reception(world);
     this.heartbeat3 = new Heartbeat3Safety(world);
-    this.roles = new RoleNotificationSafety(world);
+    this.flapHolds = new FlapHolds(world);
+    this.repeatedMasters = new RepeatedMasterCheck(world, reception);
+    this.roles = new RoleNotificationSafety(world, repeatedMasters);
     this.outside = new OutsideWorld(world);
     this.admin = new AdminSafety(world);
     this.requiredChecks = new RequiredCheckSafety(world);
@@ -62,6 +79,7 @@ public final class Verifier {
     this.model = new ModelConformance(world);
     this.history = new ActivityHistory(world);
     this.verdicts = new VerdictCheck(world, reception, history);
+    this.ownerReports = new OwnerReportCheck(world, history);
     this.liveness = new Liveness(world);
     this.lease = new LeaseSafety(world, acquisitions, reception::sinceAlive);
     this.fence = new FenceSafety(world, history, reception::sinceAlive);
@@ -76,6 +94,29 @@ public final class Verifier {
 
   public Coverage coverage() {
     return guarantee.coverage().plus(new Coverage(0, 0, 0, model.checked()));
+  }
+
+  /** What the checks have excused so far. */
+  public Exemptions exemptions() {
+    return exemptions;
+  }
+
+  /** See {@link Exemptions#excuse(Exemption, boolean)}. */
+  public boolean excuse(Exemption exemption, boolean applies) {
+    return exemptions.excuse(exemption, applies);
+  }
+
+  /** Nodes are not blamed for the consequences of a status script that lies. */
+  boolean excuseUnreliableStatus(GroupName group) {
+    return excuse(UNRELIABLE_STATUS, world.hasUnreliableStatus(group));
+  }
+
+  public HeartbeatLog heartbeats() {
+    return heartbeats;
+  }
+
+  FlapHolds flapHolds() {
+    return flapHolds;
   }
 
   /** The check of the messages exchanged with a Heartbeat 3 peer. */
@@ -151,7 +192,42 @@ public final class Verifier {
     outdatedNodes.onHeartbeatReceived(by, world.machines().get(from));
   }
 
+  /** A heartbeat4j daemon has processed an event, and is about to perform these actions. */
+  public void onStep(
+      Machine machine, Moment now, Event input, List<StateChange> changes, List<Action> actions) {
+    if (input instanceof Event.MessageArrived(Message message, _, _)) {
+      Heartbeat.in(message).ifPresent(it -> recordReceived(machine, it));
+    }
+    for (Action action : actions) {
+      if (action instanceof Action.Send(Message message)) {
+        Heartbeat.in(message).ifPresent(it -> heartbeats.onSent(machine, it));
+      }
+    }
+    model.checkStep(machine, now, input, changes, actions);
+    for (StateChange change : changes) {
+      if (change instanceof StateChange.PeerDead dead) {
+        stalls.onPeerDeclaredDead(machine, dead.node());
+      } else if (change instanceof StateChange.OwnerChanged move) {
+        flapHolds.onMoved(machine, move.groups(), move.acquired());
+      }
+    }
+    if (input instanceof Event.PolicyChanged) {
+      repeatedMasters.onReloaded();
+    }
+  }
+
+  private void recordReceived(Machine machine, Heartbeat heartbeat) {
+    Optional<Heartbeat> previous = heartbeats.findReceived(machine, heartbeat.header().source());
+    if (previous.map(heartbeat::isNewerThan).orElse(true)) {
+      heartbeats.onReceived(machine, heartbeat);
+      repeatedMasters.onHeartbeatReceived(machine, heartbeat, previous);
+    }
+  }
+
   public void onDaemonStarted(Machine machine) {
+    heartbeats.onDaemonStarted(machine);
+    flapHolds.onDaemonStarted(machine);
+    repeatedMasters.onDaemonStarted(machine);
     reception.onDaemonStarted(machine);
     history.onDaemonStarted(machine);
     history.recordDaemonState(machine);
@@ -179,38 +255,41 @@ public final class Verifier {
 
   private void checkLaunch(
       Machine machine, GroupName group, ResourceSlot slot, Verb verb, boolean onlyOne) {
-    int index = slot.index();
     require(onlyOne, "%s: two scripts of %s at once", machine.name(), group);
     majority.onScriptLaunched(machine, group, verb);
     admin.onScriptLaunched(machine, group, slot, verb);
     requiredChecks.onScriptLaunched(machine, group, slot, verb);
     if (verb == Verb.START) {
+      ownerReports.onStartLaunched(machine, group);
       guarantee.onStartLaunched(machine, slot);
       outdatedNodes.onStartLaunched(machine, slot);
       moveRate.onStartLaunched(machine, slot, world.now());
       machine.stopOrder().onStartLaunched(slot);
+      requireStartOrder(machine, group, slot);
     } else if (verb == Verb.STOP) {
       machine.stopOrder().onStopLaunched(group, slot);
     }
-    if (verb == Verb.START && hasReliableStatus(group)) {
-      for (int i = 0; i < index; i++) {
-        ResourceSlot left = new ResourceSlot(slot.line(), i);
-        boolean lost =
-            machine.scripts().hasCrashed(left)
-                || machine.leases().wasRemoved(left)
-                || areAddedInParallel(machine, slot.line(), i, index);
-        require(
-            lost || machine.scripts().runs(left),
-            "%s: starts number %d of %s before number %d runs",
-            machine.name(),
-            index,
-            group,
-            i);
-      }
-    }
-
     tiebreak.onScriptLaunched(machine, group, verb);
     history.onScriptLaunched(machine, group, slot, verb);
+  }
+
+  private void requireStartOrder(Machine machine, GroupName group, ResourceSlot slot) {
+    for (int i = 0; i < slot.index(); i++) {
+      ResourceSlot left = new ResourceSlot(slot.line(), i);
+      require(
+          machine.scripts().runs(left)
+              || excuse(
+                  PARALLEL_ADDRESSES, areAddedInParallel(machine, slot.line(), i, slot.index()))
+              || excuse(
+                  START_AFTER_UNNOTICED_LOSS,
+                  machine.scripts().hasCrashed(left) || machine.leases().wasRemoved(left))
+              || excuseUnreliableStatus(group),
+          "%s: starts number %d of %s before number %d runs",
+          machine.name(),
+          slot.index(),
+          group,
+          i);
+    }
   }
 
   /** Unlike other scripts, this check excuses no delay and begins no acquisition. */
@@ -242,6 +321,7 @@ public final class Verifier {
     int index = slot.index();
     world.trace(machine.name(), group + "[" + index + "] " + (on ? "runs" : "stopped"));
     verdicts.resourcesChanged();
+    repeatedMasters.onResourceChanged(machine, group);
     if (!on) {
       history.onResourceStopped(machine, slot);
       return;
@@ -267,11 +347,6 @@ public final class Verifier {
   private boolean answers(Machine machine, ResourceSlot slot) {
     boolean sleeps = machine.isSuspended() && machine.leases().isInForce();
     return machine.scripts().runs(slot) && !(sleeps && slot.isAddress());
-  }
-
-  /** Nodes are not blamed for the consequences of a status script that lies. */
-  private boolean hasReliableStatus(GroupName group) {
-    return !world.hasUnreliableStatus(group);
   }
 
   /**

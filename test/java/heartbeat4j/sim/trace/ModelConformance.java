@@ -3,6 +3,7 @@ package heartbeat4j.sim.trace;
 import heartbeat4j.protocol.model.Generation;
 import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.policy.GroupMoves;
 import heartbeat4j.protocol.model.policy.Policy;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupName;
@@ -14,7 +15,6 @@ import heartbeat4j.protocol.ownership.RestartRules;
 import heartbeat4j.sim.checks.Violation;
 import heartbeat4j.sim.sabotage.Sabotage;
 import heartbeat4j.sim.sabotage.SabotagedTrace;
-import heartbeat4j.sim.world.EngineProgram;
 import heartbeat4j.sim.world.Machine;
 import heartbeat4j.sim.world.ResourceSlot;
 import heartbeat4j.sim.world.Time;
@@ -178,8 +178,8 @@ public final class ModelConformance {
     @Override
     public boolean usesVoting() {
       return node.policy().nodes().size() != 2
-          || (machine.program().orElseThrow() instanceof EngineProgram it
-              && it.engine().clusterSnapshot(machine.moment()).isPresent());
+          || (node.policy().moves() != GroupMoves.AS_HEARTBEAT
+              && !world.verifier().heartbeats().hasPeerOfEarlierRelease(machine));
     }
   }
 }

@@ -1,12 +1,16 @@
 package heartbeat4j.sim.world;
 
 import heartbeat4j.protocol.model.AdminSetting;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.model.resource.ResourceIdentity;
 import heartbeat4j.protocol.model.step.AdminState;
 import heartbeat4j.protocol.safety.resourcechange.ConfigChecksums;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** The administrative state on one machine's disk, and since when each setting has been on. */
@@ -78,10 +82,51 @@ public final class AdminDisk {
 
   /** Whether the maintenance of a group covers the resource, in whichever line it is now. */
   public boolean isInMaintenance(ResourceSlot slot) {
-    String checksum = ConfigChecksums.checksum(ResourceIdentity.of(slot.resource()).name());
     return state.settings().stream()
         .filter(it -> it.on() && it.key().kind() == AdminSetting.Kind.MAINTENANCE)
-        .anyMatch(it -> it.resources().contains(checksum));
+        .anyMatch(it -> lists(it, slot.resource()));
+  }
+
+  /** Whether the line, or a resource of it, is disabled. */
+  public boolean isDisabled(Group line) {
+    return state.settings().stream()
+        .filter(it -> it.on() && it.key().kind() == AdminSetting.Kind.DISABLED)
+        .anyMatch(it -> covers(it, line));
+  }
+
+  public boolean isInStandby(NodeName node) {
+    return activeSettings()
+        .contains(new AdminSetting.SettingKey(AdminSetting.Kind.STANDBY, node.text()));
+  }
+
+  /**
+   * Whether the present or last maintenance of one of these targets covers the line.
+   *
+   * @param targets checksums, as in {@link AdminState#unprobed}
+   */
+  public boolean isAmongMaintenanceTargets(Group line, Set<String> targets) {
+    return targetsOf(line).stream().map(ConfigChecksums::checksum).anyMatch(targets::contains)
+        || state.settings().stream()
+            .filter(it -> it.key().kind() == AdminSetting.Kind.MAINTENANCE)
+            .filter(it -> targets.contains(ConfigChecksums.checksum(it.key().target())))
+            .anyMatch(it -> covers(it, line));
+  }
+
+  private static boolean covers(AdminSetting setting, Group line) {
+    return targetsOf(line).contains(setting.key().target())
+        || line.resources().stream().anyMatch(it -> lists(setting, it));
+  }
+
+  /** See {@link AdminSetting.SettingKey#target}. */
+  private static List<String> targetsOf(Group line) {
+    return List.of(
+        AdminSetting.CLUSTER, "=" + line.name(), line.resources().getFirst().key().what());
+  }
+
+  private static boolean lists(AdminSetting setting, Resource resource) {
+    return setting
+        .resources()
+        .contains(ConfigChecksums.checksum(ResourceIdentity.of(resource).name()));
   }
 
   /** Whether the setting was switched on before {@code time} and is still on. */

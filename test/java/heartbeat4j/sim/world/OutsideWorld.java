@@ -1,5 +1,7 @@
 package heartbeat4j.sim.world;
 
+import static heartbeat4j.sim.checks.Exemption.ROUTE_OF_ENDED_DAEMON;
+
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.resource.Resource;
@@ -21,7 +23,11 @@ import java.util.TreeSet;
  */
 public final class OutsideWorld {
   /** The machine that a route leads to, and the start time of the daemon that set it. */
-  private record Route(Machine machine, long daemonStartedAt) {}
+  private record Route(Machine machine, long daemonStartedAt) {
+    boolean hasOutlastedItsDaemon() {
+      return !machine.daemonRuns() || machine.startedAt() != daemonStartedAt;
+    }
+  }
 
   private final World world;
   private final Map<GroupName, Route> routes = new TreeMap<>();
@@ -81,12 +87,10 @@ public final class OutsideWorld {
 
   private boolean leadsTo(Machine owner, Group group) {
     Route route = routes.get(group.name());
-    // The manual promises no notification once the other node's daemon has ended.
     boolean routed =
         route == null
             || route.machine() == owner
-            || !route.machine().daemonRuns()
-            || route.machine().startedAt() != route.daemonStartedAt();
+            || world.verifier().excuse(ROUTE_OF_ENDED_DAEMON, route.hasOutlastedItsDaemon());
     // A real status call asks the provider, so a start follows if the address leads elsewhere.
     // The simulated one knows only its own machine.
     return routed

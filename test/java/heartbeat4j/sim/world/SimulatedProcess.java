@@ -538,12 +538,7 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
   @Override
   public void onStep(Moment now, Event input, List<StateChange> changes, List<Action> actions) {
     machine.stepObserver.onStep(now, input, changes, actions);
-    world.verifier().model().checkStep(machine, now, input, changes, actions);
-    for (StateChange change : changes) {
-      if (change instanceof StateChange.PeerDead dead) {
-        world.verifier().stalls().onPeerDeclaredDead(machine, dead.node());
-      }
-    }
+    world.verifier().onStep(machine, now, input, changes, actions);
   }
 
   @Override

@@ -295,7 +295,15 @@ public final class SimulatedScripts {
 
   /** Whether a script with this verb has failed or timed out since that time. */
   public boolean hasFailedSince(Verb verb, long time) {
-    return failedAt.getOrDefault(verb, Map.of()).values().stream().anyMatch(it -> it >= time);
+    return !groupsFailedSince(verb, time).isEmpty();
+  }
+
+  /** The groups of those scripts. */
+  public List<GroupName> groupsFailedSince(Verb verb, long time) {
+    return failedAt.getOrDefault(verb, Map.of()).entrySet().stream()
+        .filter(it -> it.getValue() >= time)
+        .map(Map.Entry::getKey)
+        .toList();
   }
 
   /** Whether a status call for a resource of the group has failed or timed out since that time. */
@@ -313,15 +321,16 @@ public final class SimulatedScripts {
     return GroupRunner.RETRY.plus(world.limits().status()).toNanos();
   }
 
-  /** Whether a script runs that the group may have to wait for: any but the monitor of another. */
-  public boolean mayDelay(GroupName group) {
-    return busy.entrySet().stream()
-        .filter(it -> !it.getValue().strayCheck())
-        .anyMatch(
-            it ->
-                it.getValue().verb() != Verb.STATUS
-                    || it.getKey().equals(group)
-                    || !runsAll(it.getKey()));
+  /** Whether a script of the group runs, other than a search for a stray copy. */
+  public boolean runsScriptOf(GroupName group) {
+    return busy.containsKey(group) && !busy.get(group).strayCheck();
+  }
+
+  /** The groups that are being started, stopped or probed; a monitor's check does not count. */
+  public List<GroupName> groupsInTransition() {
+    return busy.keySet().stream()
+        .filter(it -> runsScriptOf(it) && (busy.get(it).verb() != Verb.STATUS || !runsAll(it)))
+        .toList();
   }
 
   /** A start script of it is under way. */
