@@ -109,6 +109,28 @@ class PlannerTest {
   }
 
   @Test
+  void reloadWarnsThatAResourceOfANewGroupMayChangeItsNode() throws NoPlanException {
+    Policy before = policy(3, 1, 0, Failback.OFF, Tiebreaker.NONE);
+    Group line = before.groups().getFirst();
+    Resource address = Resource.parse("192.0.2.77");
+    List<Group> split =
+        List.of(
+            new Group(line.name(), N0, List.of(line.resources().getFirst())),
+            new Group(
+                new GroupName(address.text()), N1, List.of(address, line.resources().getLast())));
+    Policy after = policy(before.nodes(), split, Failback.OFF, Tiebreaker.NONE);
+
+    Plan plan = plan(snapshot(before, Group::preferredNode), new Change.Reload(after));
+
+    assertTrue(
+        plan.assumptions()
+            .contains(
+                "The owners reload first. Otherwise the resources that move to 192.0.2.77 from"
+                    + " another group may stop, and start on another node."),
+        plan::toString);
+  }
+
+  @Test
   void nodeFailureInALargeClusterMovesOnlyItsGroups() throws NoPlanException {
     int nodes = Integer.getInteger("plan.nodes", 4);
     Policy policy = policy(nodes, 500, 0);

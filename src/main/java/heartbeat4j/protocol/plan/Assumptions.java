@@ -3,11 +3,14 @@ package heartbeat4j.protocol.plan;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.message.HealthPenalty;
 import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.ownership.ClusterSnapshot;
 import heartbeat4j.protocol.ownership.ClusterSnapshot.Member;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -76,6 +79,13 @@ final class Assumptions {
     if (moves || !policy.links().equals(snapshot.policy().links())) {
       all.add("All live nodes reload at once, and their links and keys keep working.");
     }
+    List<GroupName> receiving = findGroupsWithMovedResources(snapshot.policy(), policy);
+    if (!receiving.isEmpty()) {
+      all.add(
+          ("The owners reload first. Otherwise the resources that move to %s from another group"
+                  + " may stop, and start on another node.")
+              .formatted(joinFirstNames(receiving)));
+    }
     if (!policy.health().checks().equals(snapshot.policy().health().checks())) {
       all.add("The new health checks pass.");
     }
@@ -85,6 +95,30 @@ final class Assumptions {
             || !policy.flaps().isOff())) {
       all.add("No preempt_delay, auto_failback window or flap_damping postpones a failback.");
     }
+  }
+
+  /**
+   * The new groups that get a resource from a group that remains. A node that reloads before the
+   * resource's owner finds such a group without an owner, and may request it.
+   */
+  private static List<GroupName> findGroupsWithMovedResources(Policy before, Policy after) {
+    Map<GroupName, Group> former =
+        before.groups().stream().collect(Collectors.toMap(Group::name, it -> it));
+    List<Resource> leaving = new ArrayList<>();
+    for (Group group : after.groups()) {
+      former.getOrDefault(group.name(), group).resources().stream()
+          .filter(it -> !contains(group, it))
+          .forEach(leaving::add);
+    }
+    return after.groups().stream()
+        .filter(group -> !former.containsKey(group.name()))
+        .filter(group -> leaving.stream().anyMatch(it -> contains(group, it)))
+        .map(Group::name)
+        .toList();
+  }
+
+  private static boolean contains(Group group, Resource resource) {
+    return group.resources().stream().anyMatch(resource::isSameAs);
   }
 
   private static boolean endsOnUnhealthyNode(Plan.Outcome outcome, Member member) {
