@@ -32,7 +32,7 @@ final class RepeatedMasterCheck {
 
   /** The evidence that one daemon process has received, and what it has repeated. */
   private static final class Evidence {
-    /** When a peer last reported that it has found a group running. */
+    /** When a peer last reported a group that it has found running, or owned before its fencing. */
     long copyFoundAt = NEVER;
 
     /** When a peer last showed that it has been out of contact. */
@@ -80,14 +80,18 @@ final class RepeatedMasterCheck {
   void onHeartbeatReceived(Machine machine, Heartbeat heartbeat, Optional<Heartbeat> previous) {
     Evidence known = evidenceOf(machine);
     Optional<OwnershipReport> report = heartbeat.status().ownership();
-    if (report.filter(RepeatedMasterCheck::hasFoundGroup).isPresent()) {
+    NodeName sender = heartbeat.header().source();
+    // The receiver cannot tell a heartbeat from before the fencing from a sign that it has failed.
+    boolean fenced = reception.isSilentSinceFenced(machine, world.machine(sender));
+    if (report
+        .filter(it -> hasStance(it, Stance.FOUND) || (fenced && hasStance(it, Stance.OWNING)))
+        .isPresent()) {
       known.copyFoundAt = world.now();
     }
     Optional<Heartbeat> ofSameGeneration =
         previous.filter(it -> it.header().generation().equals(heartbeat.header().generation()));
     boolean firstReport = ofSameGeneration.flatMap(it -> it.status().ownership()).isEmpty();
     Optional<Connectivity> connectivity = report.flatMap(OwnershipReport::connectivity);
-    NodeName sender = heartbeat.header().source();
     if (connectivity.filter(it -> it.declaredDead().contains(machine.name())).isPresent()
         || (firstReport && connectivity.filter(Connectivity::rejoined).isPresent())
         || (ofSameGeneration.isPresent() && hasJustEndedSilence(machine, sender))) {
@@ -96,16 +100,15 @@ final class RepeatedMasterCheck {
     known.receivedAt.put(sender, world.now());
   }
 
-  private static boolean hasFoundGroup(OwnershipReport report) {
+  private static boolean hasStance(OwnershipReport report, Stance stance) {
     Stream<OwnershipReport.Entry> relayed =
         report.connectivity().stream()
             .flatMap(it -> it.relayed().stream())
             .flatMap(it -> it.claims().stream());
-    return Stream.concat(report.entries().stream(), relayed)
-            .anyMatch(it -> it.stance() == Stance.FOUND)
+    return Stream.concat(report.entries().stream(), relayed).anyMatch(it -> it.stance() == stance)
         || report.runs().stream()
             .flatMap(it -> it.all().stream())
-            .anyMatch(it -> it.stance() == Stance.FOUND);
+            .anyMatch(it -> it.stance() == stance);
   }
 
   /** Heartbeats that the host has received with a wrong signature end no silence. */
