@@ -199,6 +199,11 @@ final class DocumentedWaits {
     addIf(waits, INITDEAD, !online.isEmpty() && online.stream().allMatch(this::awaitsInitdead));
     addIf(waits, START_RETRY, awaitsStartRetry(ties, owners, online));
     addIf(waits, REQUIRED_CHECK, owners.stream().anyMatch(world.checks()::awaitsRequiredCheck));
+    // Only a node without peers keeps its addresses off an interface that is unhealthy.
+    addIf(
+        waits,
+        Exemption.INTERFACE_RECOVERY,
+        up.size() == 1 && world.checks().isInterfaceRecovering(up.getFirst(), group));
     addIf(waits, SERVICE_CRASH, owners.stream().anyMatch(it -> awaitsMonitor(group, it)));
   }
 

@@ -42,6 +42,7 @@ public enum Exemption {
   START_RETRY("A start or stop has failed, and the group cannot move | 60 s until the retry"),
   STOP_RETRY("A start or stop has failed, and the group cannot move | 60 s until the retry"),
   REQUIRED_CHECK("A running group keeps running, and a stopped group waits."),
+  INTERFACE_RECOVERY("As long as a majority of the nodes is healthy"),
   ADDRESS_IN_USE("The new owner therefore waits while the address answers"),
   SERVICE_CRASH("A monitored service has crashed | its failed checks, plus 60 s if it keeps"),
 

@@ -72,6 +72,17 @@ public final class SimulatedChecks {
     return false;
   }
 
+  /** Whether the interface of the group's addresses is up again, but not yet for long enough. */
+  public boolean isInterfaceRecovering(Machine machine, Group group) {
+    return interfaces.stream()
+        .filter(check -> check.appliesTo(group.name()))
+        .anyMatch(
+            check -> {
+              Long recovered = recoveredAt.get(new CheckKey(machine.index(), check.name()));
+              return recovered != null && world.now() <= recovered + interval * check.rise();
+            });
+  }
+
   /** When every check that has recovered has had the good results that its {@code rise} needs. */
   public long risenAt() {
     long last = 0;
