@@ -32,7 +32,7 @@ final class RepeatedMasterCheck {
 
   /** The evidence that one daemon process has received, and what it has repeated. */
   private static final class Evidence {
-    /** When a peer last reported a group that it has found running, or owned before its fencing. */
+    /** When a peer last reported a group that it has found running, or no longer owns. */
     long copyFoundAt = NEVER;
 
     /** When a peer last showed that it has been out of contact. */
@@ -81,10 +81,13 @@ final class RepeatedMasterCheck {
     Evidence known = evidenceOf(machine);
     Optional<OwnershipReport> report = heartbeat.status().ownership();
     NodeName sender = heartbeat.header().source();
-    // The receiver cannot tell a heartbeat from before the fencing from a sign that it has failed.
-    boolean fenced = reception.isSilentSinceFenced(machine, world.machine(sender));
+    // The receiver cannot tell an outdated report of ownership from one of a second owner.
+    Machine peer = world.machine(sender);
+    boolean outdated =
+        reception.isSilentSinceFenced(machine, peer)
+            || reception.sinceAlive(machine, peer) > world.timing().deadtime().toNanos();
     if (report
-        .filter(it -> hasStance(it, Stance.FOUND) || (fenced && hasStance(it, Stance.OWNING)))
+        .filter(it -> hasStance(it, Stance.FOUND) || (outdated && hasStance(it, Stance.OWNING)))
         .isPresent()) {
       known.copyFoundAt = world.now();
     }
