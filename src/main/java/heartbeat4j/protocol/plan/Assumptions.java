@@ -9,6 +9,7 @@ import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.ownership.ClusterSnapshot;
 import heartbeat4j.protocol.ownership.ClusterSnapshot.Member;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -102,8 +103,8 @@ final class Assumptions {
    * resource's owner finds such a group without an owner, and may request it.
    */
   private static List<GroupName> findGroupsWithMovedResources(Policy before, Policy after) {
-    Map<GroupName, Group> former =
-        before.groups().stream().collect(Collectors.toMap(Group::name, it -> it));
+    Map<GroupName, Group> former = new LinkedHashMap<>();
+    before.groups().forEach(group -> former.put(group.name(), group));
     List<Resource> leaving = new ArrayList<>();
     for (Group group : after.groups()) {
       former.getOrDefault(group.name(), group).resources().stream()
