@@ -55,6 +55,9 @@ class ArchitectureTest {
       protocol.plan                   protocol.*
       protocol.wire.auth
       protocol.wire                   protocol.*
+      protocol.replication.model      protocol.model
+      protocol.replication.register   protocol.model protocol.replication.model
+      protocol.replication            protocol.model protocol.replication.*
 
       linux.threads
       linux.link
@@ -63,6 +66,7 @@ class ArchitectureTest {
       linux.state                     protocol.* linux
       linux.process                   protocol.* linux linux.log
       linux.storage                   linux
+      linux.database                  protocol.* linux linux.process
       linux.netlink                   protocol.* linux
       linux.packet                    protocol.* linux linux.netlink
       linux.address                   protocol.* linux linux.netlink linux.packet

@@ -1,0 +1,98 @@
+package heartbeat4j.protocol.replication.model;
+
+import heartbeat4j.protocol.model.NodeName;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The result of one inspection of the local database server and its data.
+ *
+ * @param systemId empty without data
+ * @param logEnd the end of the log on this node's disk, replayed or not; {@link LogPosition#NONE}
+ *     if it is unknown, which it may be only while the server is {@link Activity#BUSY} or {@link
+ *     Activity#UNRESPONSIVE}, or the data is unusable
+ * @param secured a recent end of a complete log record that is on this node's disk. Unlike {@code
+ *     logEnd}, which may lie within a record, it is never beyond the {@code logEnd} after a crash.
+ * @param address where replicas reach this server, as HOST:PORT; empty if it is unknown
+ * @param upstream for replica data, the address that it is set up to follow; otherwise empty
+ * @param streaming it is a replica that receives the log from its upstream
+ * @param primary present exactly if it is {@link Activity#READY} with {@link Data#PRIMARY}
+ */
+public record DatabaseState(
+    Data data,
+    Activity activity,
+    String systemId,
+    LogPosition logEnd,
+    LogPosition secured,
+    String address,
+    String upstream,
+    boolean streaming,
+    Optional<Primary> primary) {
+
+  /** What the data directory holds. */
+  public enum Data {
+    /** It is missing or empty, or the database is not installed. */
+    NONE,
+    /** A rewind was interrupted, or its control file is unreadable. */
+    DAMAGED,
+    /** The server runs, or would start, as a primary. */
+    PRIMARY,
+    /** The server runs, or would start, as a replica. */
+    REPLICA
+  }
+
+  /** What the server's process does. */
+  public enum Activity {
+    STOPPED,
+    /** It runs but refuses connections, for example while it starts, recovers or shuts down. */
+    BUSY,
+    /** It runs, and has not answered in time. */
+    UNRESPONSIVE,
+    READY
+  }
+
+  /**
+   * The state of a running primary.
+   *
+   * @param requirement the setting in force, wherever it comes from
+   * @param waitingCommits how many sessions wait for the synchronous replica
+   * @param sessions at most one for each node, and only those of the cluster's replication role
+   * @param hazard why a commit may be acknowledged without being safe on the required replica, such
+   *     as another client with that replica's name; a clause
+   */
+  public record Primary(
+      Requirement requirement,
+      int waitingCommits,
+      List<Session> sessions,
+      Optional<String> hazard) {
+    public Primary {
+      sessions = List.copyOf(sessions);
+    }
+
+    public Optional<Session> sessionOf(NodeName node) {
+      return sessions.stream().filter(it -> it.node().equals(node)).findFirst();
+    }
+  }
+
+  /**
+   * A connected replica as its primary sees it, with log offsets; 0 if one is not yet known.
+   *
+   * @param streaming it has caught up once since it connected
+   * @param synchronous its confirmations can release waiting commits
+   */
+  public record Session(
+      NodeName node,
+      boolean streaming,
+      boolean synchronous,
+      long sent,
+      long flushed,
+      long replayed) {}
+
+  public boolean isRunning() {
+    return activity != Activity.STOPPED;
+  }
+
+  public boolean isRunningAsPrimary() {
+    return isRunning() && data == Data.PRIMARY;
+  }
+}

@@ -1,0 +1,31 @@
+package heartbeat4j.protocol.replication.model;
+
+import heartbeat4j.protocol.model.NodeName;
+
+/** An input of the replication rules for one database. */
+public sealed interface ReplicationEvent {
+  /** Also the first event. */
+  record TimePassed() implements ReplicationEvent {}
+
+  record SettingsChanged(ReplicationSettings settings) implements ReplicationEvent {}
+
+  record MessageArrived(NodeName sender, ReplicationMessage message) implements ReplicationEvent {}
+
+  /** Ends a {@link ReplicationAction.Store}; {@code durable} is false if the write has failed. */
+  record StoreFinished(boolean durable) implements ReplicationEvent {}
+
+  /** Ends a {@link ReplicationAction.Inspect}. */
+  record Inspected(DatabaseState state) implements ReplicationEvent {}
+
+  /** Ends a {@link ReplicationAction.Inspect} whose own means have failed. */
+  record InspectionFailed(String reason) implements ReplicationEvent {}
+
+  /** Ends a {@link ReplicationAction.Run}. */
+  record OperationFinished(long id, DriverOperation.Outcome outcome) implements ReplicationEvent {}
+
+  /** The caller chooses the identifier, and enforces any time limit with {@link Cancelled}. */
+  record Requested(long id, ReplicationRequest request) implements ReplicationEvent {}
+
+  /** The request gets no reply any more. An operation that it has begun runs to its end. */
+  record Cancelled(long id) implements ReplicationEvent {}
+}

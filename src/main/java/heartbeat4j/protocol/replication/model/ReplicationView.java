@@ -1,0 +1,31 @@
+package heartbeat4j.protocol.replication.model;
+
+import heartbeat4j.protocol.model.NodeName;
+import java.util.Collections;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * What one member knows about a database, for the status.
+ *
+ * @param record the newest that it knows; absent if it has none
+ * @param confirmed it has seen a majority agree on that record; otherwise it is only its own copy
+ * @param reports the recent ones, its own included
+ * @param incomplete the reporting members whose copy has, for some seconds, been missing, older, or
+ *     not among the voters. While the voters are changing or include a removed member, that is
+ *     every reporting member.
+ */
+public record ReplicationView(
+    ReplicationSettings settings,
+    Optional<ReplicationRecord> record,
+    boolean confirmed,
+    SortedMap<NodeName, ReplicationMessage.Report> reports,
+    SortedSet<NodeName> incomplete) {
+  public ReplicationView {
+    reports = Collections.unmodifiableSortedMap(new TreeMap<>(reports));
+    incomplete = Collections.unmodifiableSortedSet(new TreeSet<>(incomplete));
+  }
+}
