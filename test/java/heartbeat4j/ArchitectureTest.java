@@ -57,6 +57,8 @@ class ArchitectureTest {
       protocol.wire                   protocol.*
       protocol.replication.model      protocol.model
       protocol.replication.register   protocol.model protocol.replication.model
+      protocol.replication.wire       protocol.model protocol.model.message \
+                                      protocol.replication.model
       protocol.replication            protocol.model protocol.replication.*
 
       linux.threads

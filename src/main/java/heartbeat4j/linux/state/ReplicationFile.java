@@ -1,0 +1,84 @@
+package heartbeat4j.linux.state;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import heartbeat4j.linux.DurableFile;
+import heartbeat4j.protocol.replication.model.StoredCopy;
+import heartbeat4j.protocol.replication.wire.ReplicationCodec;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.zip.CRC32;
+
+/**
+ * Keeps this member's copy of one database's replication record. The file has the lines of {@link
+ * ReplicationCodec#encodeCopy}, and a last line with the CRC-32 of all that precedes it.
+ */
+public final class ReplicationFile {
+  /** A longer file counts as damaged. */
+  private static final int BYTES_MAX = 1 << 20;
+
+  private static final String CHECKSUM = "checksum ";
+
+  private final Path path;
+
+  /**
+   * Names the file after the resource: {@code primary::postgresql::15/main} has {@code
+   * replication-postgresql-15-main}.
+   */
+  public ReplicationFile(Path stateDirectory, String database) {
+    String name = database.replaceFirst("^primary::", "").replace("::", "-").replace('/', '-');
+    this.path = stateDirectory.resolve("replication-" + name);
+  }
+
+  public Path path() {
+    return path;
+  }
+
+  /**
+   * Returns the stored copy. It is absent if the file is missing or damaged; the caller then uses a
+   * blank copy with a new identifier, which no record counts as a voter.
+   *
+   * @param errors is told when a damaged file has been renamed
+   * @throws IOException if the file may exist but cannot be read; it must not be replaced then
+   */
+  public Optional<StoredCopy> read(Consumer<String> errors) throws IOException {
+    String text;
+    try (InputStream stream = Files.newInputStream(path)) {
+      text = new String(stream.readNBytes(BYTES_MAX), ISO_8859_1);
+    } catch (NoSuchFileException _) {
+      return Optional.empty();
+    }
+    Optional<StoredCopy> copy = parse(text);
+    if (copy.isEmpty()) {
+      Path aside = path.resolveSibling(path.getFileName() + ".damaged");
+      Files.move(path, aside, StandardCopyOption.ATOMIC_MOVE);
+      errors.accept(
+          "%s is damaged and was renamed to %s; the primary will restore it; check this disk"
+              .formatted(path, aside.getFileName()));
+    }
+    return copy;
+  }
+
+  private static Optional<StoredCopy> parse(String text) {
+    String lines = text.substring(0, Math.max(0, text.lastIndexOf("\n" + CHECKSUM) + 1));
+    return text.equals(withChecksum(lines)) ? ReplicationCodec.decodeCopy(lines) : Optional.empty();
+  }
+
+  /** Replaces the file atomically; the copy is on the disk when this returns. */
+  public void write(StoredCopy copy) throws IOException {
+    DurableFile.replace(path, withChecksum(ReplicationCodec.encodeCopy(copy)).getBytes(ISO_8859_1));
+  }
+
+  private static String withChecksum(String lines) {
+    CRC32 checksum = new CRC32();
+    checksum.update(lines.getBytes(ISO_8859_1));
+    return lines + CHECKSUM + HexFormat.of().toHexDigits((int) checksum.getValue()) + "\n";
+  }
+}

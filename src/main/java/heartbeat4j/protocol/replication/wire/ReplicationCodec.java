@@ -1,0 +1,226 @@
+package heartbeat4j.protocol.replication.wire;
+
+import static java.util.stream.Collectors.joining;
+
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.message.Message;
+import heartbeat4j.protocol.replication.model.LogPosition;
+import heartbeat4j.protocol.replication.model.ReplicaLag;
+import heartbeat4j.protocol.replication.model.ReplicationMessage;
+import heartbeat4j.protocol.replication.model.ReplicationRecord;
+import heartbeat4j.protocol.replication.model.ServerCondition;
+import heartbeat4j.protocol.replication.model.StoredCopy;
+import heartbeat4j.protocol.replication.model.Voters;
+import heartbeat4j.protocol.replication.wire.Words.MalformedException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Converts replication messages to and from message fields, and a stored copy to and from lines of
+ * ASCII text. Unknown fields are ignored, and malformed input yields an empty result.
+ */
+public final class ReplicationCodec {
+  /** The type of the out-of-band message. */
+  public static final String TYPE = "NS_replication";
+
+  /** The encoded length at which a report's detail is cut. */
+  static final int DETAIL_LENGTH_MAX = 300;
+
+  /** Keeps the names apart from those of the message's header. */
+  private static final String MESSAGE_PREFIX = "r_";
+
+  /** A message and the database that it is about. */
+  public record Addressed(String database, ReplicationMessage message) {}
+
+  private ReplicationCodec() {}
+
+  public static List<Message.Text> encode(String database, ReplicationMessage message) {
+    Fields fields = new Fields(MESSAGE_PREFIX, List.of());
+    fields.add("db", Words.of(database));
+    switch (message) {
+      case ReplicationMessage.Prepare prepare -> {
+        fields.add("kind", "prepare");
+        fields.add("ballot", Words.of(prepare.ballot()));
+      }
+      case ReplicationMessage.Accept accept -> {
+        fields.add("kind", "accept");
+        fields.add("ballot", Words.of(accept.ballot()));
+        addRecord(fields, accept.record());
+      }
+      case ReplicationMessage.Answer answer -> {
+        fields.add("kind", "answer");
+        addCopy(fields, answer.copy());
+      }
+      case ReplicationMessage.Report report -> {
+        fields.add("kind", "report");
+        addReport(fields, report);
+      }
+    }
+    return fields.texts();
+  }
+
+  /** Also empty for a kind of message that a later release has added. */
+  public static Optional<Addressed> decode(List<Message.Text> texts) {
+    Fields fields = new Fields(MESSAGE_PREFIX, texts);
+    try {
+      ReplicationMessage message =
+          switch (fields.text("kind")) {
+            case "prepare" -> new ReplicationMessage.Prepare(fields.words("ballot").ballot());
+            case "accept" ->
+                new ReplicationMessage.Accept(fields.words("ballot").ballot(), readRecord(fields));
+            case "answer" -> new ReplicationMessage.Answer(readCopy(fields));
+            case "report" -> readReport(fields);
+            default -> throw new MalformedException();
+          };
+      return Optional.of(new Addressed(fields.words("db").text(), message));
+    } catch (MalformedException _) {
+      return Optional.empty();
+    }
+  }
+
+  /** Returns one line for each field: its name, a space and its value. */
+  public static String encodeCopy(StoredCopy copy) {
+    Fields fields = new Fields("", List.of());
+    addCopy(fields, copy);
+    return fields.texts().stream()
+        .map(it -> it.name() + " " + it.value() + "\n")
+        .collect(joining());
+  }
+
+  public static Optional<StoredCopy> decodeCopy(String text) {
+    List<Message.Text> texts = new ArrayList<>();
+    for (String line : text.lines().toList()) {
+      int space = line.indexOf(' ');
+      if (space > 0) {
+        texts.add(new Message.Text(line.substring(0, space), line.substring(space + 1)));
+      }
+    }
+    try {
+      return Optional.of(readCopy(new Fields("", texts)));
+    } catch (MalformedException _) {
+      return Optional.empty();
+    }
+  }
+
+  private static void addCopy(Fields fields, StoredCopy copy) {
+    fields.add("id", Words.of(copy.id()));
+    fields.add("promised", Words.of(copy.promised()));
+    fields.add("accepted", Words.of(copy.accepted()));
+    copy.record().ifPresent(record -> addRecord(fields, record));
+  }
+
+  private static StoredCopy readCopy(Fields fields) throws MalformedException {
+    return new StoredCopy(
+        fields.words("id").number(),
+        fields.words("promised").ballot(),
+        fields.words("accepted").ballot(),
+        fields.has("version") ? Optional.of(readRecord(fields)) : Optional.empty());
+  }
+
+  private static void addRecord(Fields fields, ReplicationRecord record) {
+    fields.add("version", Words.of(record.version()), Words.of(record.changedAt()));
+    fields.add("primary", Words.of(record.primary()));
+    fields.add("address", Words.of(record.address()));
+    record.replica().ifPresent(replica -> fields.add("replica", Words.of(replica)));
+    fields.add("lineage", Words.of(record.lineage().number()));
+    fields.add("system", Words.of(record.lineage().systemId()));
+    fields.add("nodes", record.lineage().nodes().stream().map(Words::of).collect(joining(" ")));
+    fields.add("position", Words.of(record.position()));
+    fields.add("voters", formatVoters(record.voters().current()));
+    fields.add("former", formatVoters(record.voters().former()));
+  }
+
+  private static ReplicationRecord readRecord(Fields fields) throws MalformedException {
+    Words versionAndTime = fields.words("version");
+    long version = versionAndTime.number();
+    NodeName primary = fields.words("primary").node();
+    Optional<NodeName> replica =
+        fields.has("replica") ? Optional.of(fields.words("replica").node()) : Optional.empty();
+    Words.require(!replica.equals(Optional.of(primary)));
+    List<NodeName> nodes = new ArrayList<>();
+    Words names = fields.words("nodes");
+    while (names.hasNext()) {
+      nodes.add(names.node());
+    }
+    return new ReplicationRecord(
+        version,
+        primary,
+        fields.text("address"),
+        replica,
+        ReplicationRecord.Lineage.of(
+            fields.words("lineage").number(), fields.text("system"), nodes),
+        fields.words("position").position(),
+        new Voters(readVoters(fields.words("voters")), readVoters(fields.words("former"))),
+        versionAndTime.number());
+  }
+
+  private static String formatVoters(SortedMap<NodeName, Long> voters) {
+    return voters.entrySet().stream()
+        .map(voter -> Words.of(voter.getKey()) + " " + Words.of(voter.getValue()))
+        .collect(joining(" "));
+  }
+
+  private static SortedMap<NodeName, Long> readVoters(Words words) throws MalformedException {
+    SortedMap<NodeName, Long> voters = new TreeMap<>();
+    while (words.hasNext()) {
+      voters.put(words.node(), words.number());
+    }
+    return voters;
+  }
+
+  private static void addReport(Fields fields, ReplicationMessage.Report report) {
+    fields.add("id", Words.of(report.copyId()));
+    fields.add("accepted", Words.of(report.accepted()));
+    fields.add("floor", Words.of(report.lineage()), Words.of(report.floor()));
+    fields.add("condition", report.condition().name());
+    fields.add("detail", Words.escape(report.detail(), DETAIL_LENGTH_MAX));
+    report.eligible().ifPresent(eligible -> fields.add("eligible", flag(eligible)));
+    fields.add("secured", Words.of(report.secured()));
+    fields.add(
+        "lags",
+        report.lags().stream()
+            .map(
+                it -> Words.of(it.node()) + " " + flag(it.streaming()) + " " + Words.of(it.bytes()))
+            .collect(joining(" ")));
+  }
+
+  private static String flag(boolean value) {
+    return value ? "1" : "0";
+  }
+
+  private static ReplicationMessage.Report readReport(Fields fields) throws MalformedException {
+    Words lineageAndFloor = fields.words("floor");
+    long lineage = lineageAndFloor.number();
+    LogPosition floor = lineageAndFloor.position();
+    List<ReplicaLag> lags = new ArrayList<>();
+    Words words = fields.words("lags");
+    while (words.hasNext()) {
+      lags.add(new ReplicaLag(words.node(), words.number() != 0, words.number()));
+    }
+    return new ReplicationMessage.Report(
+        fields.words("id").number(),
+        fields.words("accepted").ballot(),
+        lineage,
+        floor,
+        conditionNamed(fields.text("condition")),
+        fields.text("detail"),
+        fields.has("eligible")
+            ? Optional.of(fields.words("eligible").number() != 0)
+            : Optional.empty(),
+        fields.words("secured").position(),
+        lags);
+  }
+
+  /** A later release may report a condition that this one lacks. */
+  private static ServerCondition conditionNamed(String name) {
+    for (ServerCondition condition : ServerCondition.values()) {
+      if (condition.name().equals(name)) {
+        return condition;
+      }
+    }
+    return ServerCondition.UNKNOWN;
+  }
+}
