@@ -95,7 +95,7 @@ public final class LabSsh {
   }
 
   /** Starts the host's server, also after a power cut. */
-  static void start(Lab lab, LabHost host) {
+  public static void start(Lab lab, LabHost host) {
     host.run("sh", "-ec", "mkdir -p -m 755 /run/sshd; /usr/sbin/sshd -E /var/log/sshd")
         .mustSucceed();
     lab.await(
