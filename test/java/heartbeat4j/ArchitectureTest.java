@@ -60,6 +60,7 @@ class ArchitectureTest {
       protocol.replication.wire       protocol.model protocol.model.message \
                                       protocol.replication.model
       protocol.replication            protocol.model protocol.replication.*
+      protocol.replication.status     protocol.model.* protocol.replication.model
 
       linux.threads
       linux.link
@@ -151,6 +152,8 @@ class ArchitectureTest {
                                       daemon.control.* daemon.config daemon.health daemon.resource \
                                       tools.common tools.remote
       tools.cluster                   protocol.* linux config.diagnostics config.* \
+                                      daemon.control.* tools.*
+      tools.replica                   protocol.* linux config.diagnostics config.* \
                                       daemon.control.* tools.*
       tools                           protocol.model.status linux daemon.control.* daemon.config \
                                       daemon.resource daemon daemon.observer daemon.runtime \

@@ -18,6 +18,7 @@ import heartbeat4j.tools.decode.DecodeCommand;
 import heartbeat4j.tools.demo.DemoCommand;
 import heartbeat4j.tools.history.HistoryCommand;
 import heartbeat4j.tools.plan.PlanCommand;
+import heartbeat4j.tools.replica.ReplicaCommand;
 import heartbeat4j.tools.report.ReportCommand;
 import heartbeat4j.tools.status.ExplainCommand;
 import heartbeat4j.tools.status.StatusCommand;
@@ -48,6 +49,7 @@ public record CommandGroup(String heading, List<Class<?>> commands) {
                   SettingCommands.Disable.class,
                   SettingCommands.Enable.class,
                   DirectorCommand.class,
+                  ReplicaCommand.class,
                   RestartCommand.class)),
           new CommandGroup(
               "Recover from a failure",

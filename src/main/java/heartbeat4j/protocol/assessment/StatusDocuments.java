@@ -120,6 +120,7 @@ public final class StatusDocuments {
             daemon.ignored(),
             daemon.keys(),
             Optional.empty(),
+            List.of(),
             List.of()));
   }
 
@@ -161,6 +162,7 @@ public final class StatusDocuments {
             daemon.ignored(),
             daemon.keys(),
             Optional.of(new StatusDocument.Observed(observation.differences(), wanted)),
+            List.of(),
             List.of()));
   }
 

@@ -1,5 +1,6 @@
 package heartbeat4j.tools.status;
 
+import heartbeat4j.protocol.model.status.DatabaseStatus;
 import heartbeat4j.protocol.model.status.GroupStatus;
 import heartbeat4j.protocol.model.status.HealthCheckStatus;
 import heartbeat4j.protocol.model.status.HelperStatus;
@@ -26,7 +27,12 @@ record Cell(String text, Optional<String> colour) {
 
   private static final Set<Enum<?>> GOOD =
       Set.of(
-          NodeStatus.ACTIVE, NodeStatus.PING, GroupStatus.RUNNING, HealthCheckStatus.State.PASSING);
+          NodeStatus.ACTIVE,
+          NodeStatus.PING,
+          GroupStatus.RUNNING,
+          HealthCheckStatus.State.PASSING,
+          DatabaseStatus.State.RUNNING,
+          DatabaseStatus.State.STREAMING);
   private static final Set<Enum<?>> NOTABLE =
       Set.of(
           NodeStatus.INIT,
@@ -38,6 +44,13 @@ record Cell(String text, Optional<String> colour) {
           GroupStatus.MAINTENANCE,
           HealthCheckStatus.State.UNKNOWN,
           HelperStatus.STARTING,
+          DatabaseStatus.State.NOT_STREAMING,
+          DatabaseStatus.State.STOPPED,
+          DatabaseStatus.State.BUSY,
+          DatabaseStatus.State.REWINDING,
+          DatabaseStatus.State.COPYING,
+          DatabaseStatus.State.UNKNOWN,
+          DatabaseStatus.State.NO_REPORT,
           SettingKind.STANDBY,
           VipStatus.STARTING);
   private static final Set<Enum<?>> BAD =
@@ -47,6 +60,11 @@ record Cell(String text, Optional<String> colour) {
           GroupStatus.FAILING,
           GroupStatus.FAILED,
           GroupStatus.BLOCKED,
+          DatabaseStatus.State.UNPROTECTED,
+          DatabaseStatus.State.COMMITS_WAITING,
+          DatabaseStatus.State.UNRESPONSIVE,
+          DatabaseStatus.State.NEEDS_COPY,
+          DatabaseStatus.State.OFFLINE,
           HealthCheckStatus.State.FAILING);
 
   static Cell coloured(String text, String colour) {

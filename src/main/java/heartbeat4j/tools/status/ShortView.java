@@ -63,6 +63,7 @@ final class ShortView {
     addNodes(lines);
     lines.add("");
     addGroups(lines);
+    new DatabaseView(document, statusView.coloured()).addSummaries(lines);
     return lines.toString();
   }
 
@@ -129,7 +130,7 @@ final class ShortView {
     return "and " + count + " more; see ha status --verbose";
   }
 
-  private void addProblems(StringJoiner lines) {
+  void addProblems(StringJoiner lines) {
     if (problems.list().isEmpty()) {
       return;
     }

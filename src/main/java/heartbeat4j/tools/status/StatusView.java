@@ -51,6 +51,7 @@ public record StatusView(StatusDocument document, boolean coloured) {
               lines.add("");
             });
     addGroups(lines);
+    new DatabaseView(document, coloured).addTables(lines);
     addTableIfNotEmpty(AddressTable.addressRows(document.addresses(), document.labels()), lines);
     addTableIfNotEmpty(AddressTable.duplicateAddressRiskRows(document), lines);
     addHelpers(lines);

@@ -64,6 +64,7 @@ final class StatusBinding implements TypeAdapterFactory {
   private static final Set<String> SPARSE_KEYS =
       Set.of(
           "addressInUse",
+          "databases",
           "down",
           "failures",
           "findings",

@@ -4,6 +4,7 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import heartbeat4j.protocol.model.status.DatabaseStatus;
 import heartbeat4j.protocol.model.status.StatusDocument;
 import heartbeat4j.protocol.model.status.StatusProblem;
 import heartbeat4j.protocol.model.status.StatusProblems;
@@ -39,6 +40,16 @@ public final class StatusJson {
         json.add("leases", inlineLeases(objects(json, "addresses")));
       }
     }
+    return json.toString();
+  }
+
+  /** The output of {@code ha replica --json}, whose keys mean the same as in a whole status. */
+  public static String writeDatabases(List<DatabaseStatus> databases, StatusProblems problems) {
+    JsonObject json = new JsonObject();
+    json.addProperty("schema", SCHEMA);
+    json.add("databases", StatusBinding.toJson(databases));
+    json.addProperty("verdict", problems.verdict().id());
+    json.add("problems", StatusBinding.toJson(problems.list()));
     return json.toString();
   }
 

@@ -40,6 +40,7 @@ import java.util.stream.Stream;
  * @param ignored counts of members' messages ignored in this generation, by reason
  * @param keys absent from an observer and from a daemon before 4.2.0
  * @param observed present in the status of an observer
+ * @param databases the replicated ones
  * @param problems critical ones first
  */
 public record StatusDocument(
@@ -72,6 +73,7 @@ public record StatusDocument(
     SortedMap<String, Long> ignored,
     Optional<Keys> keys,
     Optional<Observed> observed,
+    List<DatabaseStatus> databases,
     List<StatusProblem> problems) {
   public StatusDocument {
     nodes = List.copyOf(nodes);
@@ -87,6 +89,7 @@ public record StatusDocument(
     notified = List.copyOf(notified);
     dropped = new TreeMap<>(dropped);
     ignored = new TreeMap<>(ignored);
+    databases = List.copyOf(databases);
     problems = List.copyOf(problems);
   }
 
@@ -105,6 +108,16 @@ public record StatusDocument(
 
   /** A copy with the results of an assessment. */
   public StatusDocument withAssessment(List<GroupView> assessed, List<StatusProblem> found) {
+    return copy(assessed, databases, found);
+  }
+
+  /** A copy with the replicated databases, and with problems that include theirs. */
+  public StatusDocument withDatabases(List<DatabaseStatus> replicated, List<StatusProblem> found) {
+    return copy(groups, replicated, found);
+  }
+
+  private StatusDocument copy(
+      List<GroupView> assessed, List<DatabaseStatus> replicated, List<StatusProblem> found) {
     return new StatusDocument(
         version,
         pid,
@@ -135,6 +148,7 @@ public record StatusDocument(
         ignored,
         keys,
         observed,
+        replicated,
         found);
   }
 
@@ -464,6 +478,11 @@ public record StatusDocument(
     return found.size() == 1
         ? Optional.of(groups.get(lines.indexOf(found.getFirst())))
         : Optional.empty();
+  }
+
+  /** The replicated databases of a group. */
+  public List<DatabaseStatus> databasesOf(String group) {
+    return databases.stream().filter(it -> it.group().equals(group)).toList();
   }
 
   /** Whether the group is disabled and maintenance does not postpone that. */

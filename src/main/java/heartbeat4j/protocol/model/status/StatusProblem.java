@@ -394,7 +394,36 @@ public record StatusProblem(
         "the resources on %s do not match its haresources",
         "reload all nodes, or find the resource that does not start or stop with\nha explain"),
     /** Critical if that problem is critical. */
-    PEER_PROBLEM(SubjectType.NODE, "node %s reports a problem of its own", "run\nha status on %s");
+    PEER_PROBLEM(SubjectType.NODE, "node %s reports a problem of its own", "run\nha status on %s"),
+    /**
+     * No replica that has every commit is ready to become primary, or a setting of the database
+     * defeats synchronous replication.
+     */
+    NO_SYNCHRONOUS_REPLICA(
+        SubjectType.GROUP, "a database of group %s has no synchronous replica", "run\nha replica"),
+    /** The replica's node is online. A rewind or a copy may be in progress. */
+    REPLICA_NOT_STREAMING(
+        SubjectType.GROUP,
+        "a replica of a database of group %s does not stream",
+        "run\nha replica"),
+    /** Its data is missing, foreign, outdated or diverged. Run {@code ha replica copy} there. */
+    REPLICA_NEEDS_COPY(
+        SubjectType.GROUP,
+        "a replica of a database of group %s needs a full copy",
+        "on that node, run\nha replica copy"),
+    /**
+     * An online member lacks the newest record or sends no reports, no majority has confirmed the
+     * record, or replication has not been set up.
+     */
+    RECORD_INCOMPLETE(
+        SubjectType.GROUP,
+        "the replication record of a database of group %s is incomplete",
+        "run\nha replica"),
+    /** Critical. The primary has no replica, and may not or cannot continue without one. */
+    COMMITS_WAITING(
+        SubjectType.GROUP,
+        "commits to a database of group %s wait for a replica",
+        "run\nha replica");
 
     private final SubjectType subjectType;
     private final String summary;

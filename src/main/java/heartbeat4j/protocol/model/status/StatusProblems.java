@@ -6,6 +6,7 @@ import heartbeat4j.protocol.model.status.StatusDocument.GroupView;
 import heartbeat4j.protocol.model.status.StatusProblem.Code;
 import heartbeat4j.protocol.model.status.StatusProblem.Severity;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
@@ -68,14 +69,26 @@ public record StatusProblems(List<StatusProblem> list) {
     List<StatusProblem> selected = new ArrayList<>(list);
     selected.removeIf(it -> !affectsGroup(it, document, group));
     // A dead standby node is not a problem of the group. Its effect, that no node can take the
-    // group over, is listed instead.
-    if (selected.stream()
-        .noneMatch(it -> it.code() == Code.NODE_DEAD || it.code() == Code.NO_STANDBY)) {
+    // group over, is listed instead. A database without a synchronous replica says so itself.
+    if (document.databasesOf(group.name()).stream().allMatch(DatabaseStatus::synchronous)
+        && selected.stream()
+            .noneMatch(it -> it.code() == Code.NODE_DEAD || it.code() == Code.NO_STANDBY)) {
       document.findings(Finding.Kind.NO_STANDBY).stream()
           .filter(it -> it.subject().equals(group.name()))
           .forEach(it -> it.toProblem().ifPresent(selected::add));
     }
     return new StatusProblems(selected);
+  }
+
+  /** Selects the problems that affect the group of any replicated database. */
+  public StatusProblems forDatabases(StatusDocument document) {
+    return new StatusProblems(
+        document.groups().stream()
+            .filter(it -> !document.databasesOf(it.name()).isEmpty())
+            .flatMap(it -> forGroup(document, it).list().stream())
+            .distinct()
+            .sorted(Comparator.comparing(StatusProblem::severity).reversed())
+            .toList());
   }
 
   private static boolean affectsGroup(

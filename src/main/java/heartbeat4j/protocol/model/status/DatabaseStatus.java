@@ -1,0 +1,137 @@
+package heartbeat4j.protocol.model.status;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.Collectors;
+
+/**
+ * The state of a replicated database. Only {@link Member#detail} can quote a program's output.
+ *
+ * @param name its resource in haresources, such as {@code primary::postgresql::15/main}
+ * @param summary a clause, such as "every commit is on alice and bob"
+ * @param synchronous commits wait for a replica that streams and could become primary
+ * @param record absent if this node has none
+ * @param members the nodes that keep its data, in ha.cf order
+ */
+public record DatabaseStatus(
+    String name,
+    String group,
+    String summary,
+    boolean synchronous,
+    Optional<Roles> record,
+    List<Member> members) {
+  private static final List<String> BYTE_UNITS = List.of("KiB", "MiB", "GiB", "TiB");
+
+  public DatabaseStatus {
+    members = List.copyOf(members);
+  }
+
+  /**
+   * The nodes that the replication record names.
+   *
+   * @param confirmed this node has seen a majority agree on it
+   * @param changedAt when the roles last changed, in Unix seconds
+   */
+  public record Roles(
+      long version, boolean confirmed, String primary, Optional<String> replica, long changedAt) {
+    public boolean names(String node) {
+      return primary.equals(node) || replica.equals(Optional.of(node));
+    }
+  }
+
+  /** The role that the record gives to a node. */
+  public enum Role {
+    PRIMARY,
+    SYNCHRONOUS_REPLICA,
+    /** Commits do not wait for it, so it may lack some. */
+    REPLICA,
+    /** This node has no record. */
+    UNKNOWN
+  }
+
+  /** What a node's database server is doing. */
+  public enum State {
+    /** It runs as primary. */
+    RUNNING,
+    /** It runs as primary, but a setting or a client defeats synchronous replication. */
+    UNPROTECTED,
+    COMMITS_WAITING,
+    STREAMING,
+    NOT_STREAMING,
+    STOPPED,
+    /** It starts, recovers, is promoted or stops. */
+    BUSY,
+    UNRESPONSIVE,
+    REWINDING,
+    COPYING,
+    NEEDS_COPY,
+    /** The node cannot inspect its server. */
+    UNKNOWN,
+    /** The node is online, but sends no report about this database. */
+    NO_REPORT,
+    OFFLINE
+  }
+
+  /**
+   * A node that keeps the data.
+   *
+   * @param detail the cause of its state, as a clause; may be empty
+   * @param behindBytes the log that it lacks; absent for the primary, and if it is unknown
+   * @param canTakeOver absent for the running primary
+   */
+  public record Member(
+      String node,
+      OpenEnum<Role> role,
+      OpenEnum<State> state,
+      String detail,
+      OptionalLong behindBytes,
+      Optional<Boolean> canTakeOver) {
+    /** For example "0 B" or "1.5 MiB", or a dash. */
+    public String describeLag() {
+      return behindBytes.isPresent() ? formatBytes(behindBytes.getAsLong()) : "-";
+    }
+
+    public String describeCanTakeOver() {
+      return canTakeOver.map(it -> it ? "yes" : "no").orElse("-");
+    }
+
+    /** For example "synchronous replica bob (streaming, 0 B behind)". */
+    private String describe() {
+      String lag = behindBytes.isPresent() ? ", " + describeLag() + " behind" : "";
+      String title = role.is(Role.UNKNOWN) ? "" : role + " ";
+      return "%s%s (%s%s)".formatted(title, node, state, lag);
+    }
+  }
+
+  /** The name of the required check that keeps a stale node from taking its group over. */
+  public String checkName() {
+    return "replication " + name;
+  }
+
+  public Optional<Member> findMember(String node) {
+    return members.stream().filter(it -> it.node().equals(node)).findFirst();
+  }
+
+  /** The role, state and lag of each node, the primary first. */
+  public String describeMembers() {
+    return members.stream()
+        .sorted(Comparator.comparing(it -> it.role().constant().orElse(Role.UNKNOWN)))
+        .map(Member::describe)
+        .collect(Collectors.joining(", "));
+  }
+
+  private static String formatBytes(long bytes) {
+    if (bytes < 1024) {
+      return bytes + " B";
+    }
+    double value = bytes / 1024.0;
+    int unit = 0;
+    for (; value >= 1024 && unit < BYTE_UNITS.size() - 1; unit++) {
+      value /= 1024;
+    }
+    return String.format(Locale.ROOT, "%.1f %s", value, BYTE_UNITS.get(unit));
+  }
+}

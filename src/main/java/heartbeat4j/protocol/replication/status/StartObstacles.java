@@ -1,0 +1,141 @@
+package heartbeat4j.protocol.replication.status;
+
+import static heartbeat4j.protocol.replication.status.DatabaseFacts.join;
+
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.status.DatabaseStatus.State;
+import heartbeat4j.protocol.model.status.StatusProblem.Code;
+import heartbeat4j.protocol.replication.model.LogPosition;
+import heartbeat4j.protocol.replication.model.ReplicationMessage.Report;
+import heartbeat4j.protocol.replication.model.ReplicationRecord;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** Finds the reason why no node can become the primary of a database. */
+record StartObstacles(DatabaseFacts facts) {
+  /**
+   * Why a node that the record names cannot become primary.
+   *
+   * @param predicate continues a sentence whose subject is the node
+   * @param mayLast only accepting a loss helps if the remedy is impossible
+   */
+  private record NodeObstacle(NodeName node, String predicate, String remedy, boolean mayLast) {}
+
+  Optional<Diagnosis> find() {
+    if (facts.view().record().isEmpty()) {
+      return Optional.of(diagnoseMissingRecord());
+    }
+    ReplicationRecord record = facts.view().record().get();
+    if (facts.isMajorityLost()) {
+      return Optional.of(diagnoseLostMajority(record));
+    }
+    if (!facts.view().confirmed()) {
+      return Optional.of(
+          new Diagnosis(
+              Code.RECORD_INCOMPLETE,
+              "no majority of the members has confirmed the replication record",
+              remedyForSilentMembers()));
+    }
+    return facts.isPrimaryRunning() ? Optional.empty() : diagnoseNamedNodes(record);
+  }
+
+  private Diagnosis diagnoseMissingRecord() {
+    List<NodeName> members = facts.view().settings().members();
+    List<NodeName> silent = facts.silentMembers();
+    if (members.stream().anyMatch(it -> !silent.contains(it) && !facts.isBlank(it))) {
+      return new Diagnosis(
+          Code.RECORD_INCOMPLETE,
+          facts.view().settings().self() + " has not received the replication record",
+          "wait until the primary sends it; on another node, run ha status");
+    }
+    if (!silent.isEmpty()) {
+      return new Diagnosis(
+          Code.RECORD_INCOMPLETE,
+          "no member that reports has a replication record",
+          remedyForSilentMembers());
+    }
+    return new Diagnosis(
+        Code.RECORD_INCOMPLETE,
+        "no member has a replication record, so replication has not been set up",
+        ("remove the resource from haresources, and run ha replica init on the node with the data;"
+                + " if all members have lost the record, run ha replica accept-loss %s there")
+            .formatted(facts.name()));
+  }
+
+  private Diagnosis diagnoseLostMajority(ReplicationRecord record) {
+    return new Diagnosis(
+        Code.RECORD_INCOMPLETE,
+        "too many members have lost the replication record, so no node can be promoted",
+        ("with all members up, run ha replica accept-loss %s on the node with the newest data;"
+                + " the last known primary is %s")
+            .formatted(facts.name(), record.primary()));
+  }
+
+  private String remedyForSilentMembers() {
+    List<NodeName> silent = facts.silentMembers();
+    if (silent.isEmpty()) {
+      return "wait a few seconds; if it lasts, check the state directory and log of each member";
+    }
+    return silent.stream().anyMatch(facts.context().online()::contains)
+        ? "make sure that heartbeat 4.4.0 or newer runs with this haresources on " + join(silent)
+        : "start " + join(silent);
+  }
+
+  private Optional<Diagnosis> diagnoseNamedNodes(ReplicationRecord record) {
+    List<NodeObstacle> obstacles =
+        facts.namedNodes().stream().flatMap(it -> obstacleOf(it).stream()).toList();
+    if (obstacles.size() < facts.namedNodes().size()) {
+      return Optional.empty();
+    }
+    String states =
+        obstacles.stream()
+            .map(it -> (obstacles.size() == 1 ? "it" : it.node()) + " " + it.predicate())
+            .collect(Collectors.joining(" and "));
+    String reason = facts.describeCopies(record) + (obstacles.size() == 1 ? ", and " : ", but ");
+    String details =
+        facts.namedNodes().stream()
+            .filter(it -> !facts.eligibilityOf(it).orElse(true))
+            .map(facts::detailOf)
+            .filter(it -> !it.isEmpty())
+            .collect(Collectors.joining("; "));
+    String remedies =
+        obstacles.stream().map(NodeObstacle::remedy).collect(Collectors.joining(", or "));
+    String wayOut =
+        obstacles.stream().allMatch(NodeObstacle::mayLast) ? describeAcceptingLoss(record) : "";
+    return Optional.of(
+        new Diagnosis(Code.NO_SYNCHRONOUS_REPLICA, reason + states, details, remedies + wayOut));
+  }
+
+  private Optional<NodeObstacle> obstacleOf(NodeName node) {
+    if (facts.stateOf(node) == State.OFFLINE) {
+      return Optional.of(new NodeObstacle(node, "is dead", "start " + node, true));
+    }
+    if (!facts.eligibilityOf(node).orElse(true)) {
+      String remedy = "repair the database on " + node;
+      return Optional.of(new NodeObstacle(node, "cannot become primary", remedy, true));
+    }
+    return facts.context().standby().contains(node)
+        ? Optional.of(new NodeObstacle(node, "is in standby", "run ha online " + node, false))
+        : Optional.empty();
+  }
+
+  /** Suggests the node of the present history whose log ends last. */
+  private String describeAcceptingLoss(ReplicationRecord record) {
+    return facts.view().settings().dataNodes().stream()
+        .filter(it -> facts.reportOf(it).isPresent())
+        .max(
+            Comparator.comparing((NodeName it) -> record.lineage().nodes().contains(it))
+                .thenComparing(
+                    it -> facts.reportOf(it).map(Report::secured).orElse(LogPosition.NONE)))
+        .map(
+            it ->
+                "; to give %s up, run ha replica accept-loss %s on %s"
+                    .formatted(
+                        record.replica().isEmpty() ? "those commits" : "the newest commits",
+                        facts.name(),
+                        it))
+        .orElse("");
+  }
+}

@@ -1,0 +1,2 @@
+/** Derives the status and the problems of the replicated databases from what a member knows. */
+package heartbeat4j.protocol.replication.status;
