@@ -117,9 +117,10 @@ class ArchitectureTest {
                                       linux.link linux.log config.diagnostics config.* balancer.* \
                                       daemon.engine daemon.control
       daemon.storage                  protocol.* linux.* linux.log
+      daemon.replication              protocol.* linux.* config.model
       daemon.resource                 protocol.* linux.* linux.log config.* config.diagnostics \
                                       balancer.* daemon.control.* daemon.engine daemon.runtime \
-                                      daemon.vip daemon.config daemon.storage
+                                      daemon.vip daemon.config daemon.storage daemon.replication
       daemon                          protocol.* protocol.wire linux.* linux.link linux.log \
                                       config.* config.diagnostics balancer daemon.control.* \
                                       daemon.engine daemon.fencing daemon.health daemon.runtime \

@@ -18,6 +18,7 @@ import heartbeat4j.config.model.Directive;
 import heartbeat4j.config.model.HealthConfig;
 import heartbeat4j.config.model.HostFacts;
 import heartbeat4j.config.model.HostFacts.Entry;
+import heartbeat4j.config.model.ReplicatedDatabase;
 import heartbeat4j.config.secrets.ConfigFormat;
 import heartbeat4j.config.secrets.MessageMasker;
 import heartbeat4j.config.secrets.PublicWords;
@@ -74,12 +75,14 @@ public record ConfigFiles(
     GroupLabels labels = GroupLabels.NONE;
     HealthConfig health = HealthConfig.NONE;
     List<ResourceTimeout> timeouts = List.of();
+    List<ReplicatedDatabase> databases = List.of();
     // Names in ha.cf cannot be resolved against an invalid haresources.
     if (!problems.hasErrors(HARESOURCES)) {
       labels = draft.groupNames.resolve(groups);
       HealthTargets targets = new HealthTargets(draft, groups, labels);
-      health = targets.buildHealthConfig();
-      timeouts = draft.timeouts.resolve(targets);
+      health = draft.replication.withRequiredChecks(targets.buildHealthConfig());
+      timeouts = draft.replication.withDefaultLimits(draft.timeouts.resolve(targets));
+      databases = draft.replication.resolve(targets, health.monitors());
       MetricsDirectiveParser.validate(draft, groups);
     }
     normalized(haCf).ifPresent(text -> AmbiguousLines.check(problems, HA_CF, text));
@@ -89,7 +92,7 @@ public record ConfigFiles(
       return new ConfigResult.Rejected(problems.toSortedList());
     }
     Configuration configuration =
-        ConfigurationFactory.of(draft, keys.get(), groups, labels, health, timeouts);
+        ConfigurationFactory.of(draft, keys.get(), groups, labels, health, timeouts, databases);
     SerialChecks.run(draft, configuration);
     return new ConfigResult.Accepted(
         configuration,

@@ -18,6 +18,7 @@ import heartbeat4j.config.model.Directive;
 import heartbeat4j.config.model.FenceConfig;
 import heartbeat4j.config.model.HealthConfig;
 import heartbeat4j.config.model.MediumConfig;
+import heartbeat4j.config.model.ReplicatedDatabase;
 import heartbeat4j.config.syntax.ValueParser;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.policy.Failback;
@@ -70,8 +71,9 @@ final class ConfigurationFactory {
       List<Group> groups,
       GroupLabels labels,
       HealthConfig health,
-      List<ResourceTimeout> timeouts) {
-    return new ConfigurationFactory(draft).build(keys, groups, labels, health, timeouts);
+      List<ResourceTimeout> timeouts,
+      List<ReplicatedDatabase> databases) {
+    return new ConfigurationFactory(draft).build(keys, groups, labels, health, timeouts, databases);
   }
 
   private Configuration build(
@@ -79,7 +81,8 @@ final class ConfigurationFactory {
       List<Group> groups,
       GroupLabels labels,
       HealthConfig health,
-      List<ResourceTimeout> timeouts) {
+      List<ResourceTimeout> timeouts,
+      List<ReplicatedDatabase> databases) {
     return new Configuration(
         buildPolicy(groups, health, timeouts),
         draft.media,
@@ -96,6 +99,7 @@ final class ConfigurationFactory {
         draft.exclusionGuarantee(),
         buildAddressRules(),
         health,
+        databases,
         scalars.textsByKeyword(),
         draft.explicitDirectives());
   }

@@ -216,6 +216,7 @@ final class ConfigReloader {
     components.vipManager().onConfigurationChanged();
     components.health().onConfigurationChanged();
     components.director().applyConfiguration();
+    components.replication().applyConfiguration(changed);
     components.metrics().applyConfiguration();
     engine.reload(context.now(), engineConfig);
     engine.onChecksReplaced(

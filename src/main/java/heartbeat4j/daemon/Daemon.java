@@ -18,6 +18,7 @@ import heartbeat4j.daemon.control.RuntimePaths;
 import heartbeat4j.daemon.control.Version;
 import heartbeat4j.daemon.control.clientapi.Fifo;
 import heartbeat4j.daemon.engine.Engine;
+import heartbeat4j.daemon.replication.CoreState;
 import heartbeat4j.daemon.runtime.DaemonContext;
 import heartbeat4j.daemon.runtime.DaemonOptions;
 import heartbeat4j.linux.Libc;
@@ -130,6 +131,7 @@ public final class Daemon {
     network.start();
     components.health().onConfigurationChanged();
     components.director().applyConfiguration();
+    components.replication().applyConfiguration(configuration);
     List<Group> leftRunning = components.groupMarkers().readAll(configuration.groups());
     List<AddressEvent> adopted = components.leases().adoptLeftoverAddresses(leftRunning);
     process.reportReady();
@@ -175,6 +177,7 @@ public final class Daemon {
     // Closed when every message that peers wait for has been sent.
     process.closeOnExit(components.health());
     process.closeOnExit(components.director());
+    process.closeOnExit(components.replication());
     process.closeOnExit(() -> components.links().close());
     process.closeOnExit(components.serialLinks());
     process.closeOnExit(() -> components.pingLinks().close());
@@ -195,6 +198,7 @@ public final class Daemon {
       throws InterruptedException {
     components.hostProblemRelay().schedule();
     RehearsalTrigger rehearsal = new RehearsalTrigger(context);
+    CoreState core = RealReplicationHost.coreStateOf(engine, options.manageResources());
     EventLoopPriority priority =
         new EventLoopPriority(
             Libc::threadCpuNanos,
@@ -210,6 +214,7 @@ public final class Daemon {
               priority.update(now, engine.config().policy().timing().deadtime());
               process.systemd().pingWatchdog(now, reason -> process.log(WARN, reason));
               components.sampleGroupPlacements(engine);
+              components.replication().observe(core);
               rehearsal.startIfDue(engine);
             });
     process.systemd().notifyStopping();

@@ -9,6 +9,7 @@ import heartbeat4j.daemon.engine.DropReason;
 import heartbeat4j.daemon.engine.Engine;
 import heartbeat4j.daemon.engine.SignedMessageCodec;
 import heartbeat4j.daemon.health.HealthManager;
+import heartbeat4j.daemon.replication.ReplicationManager;
 import heartbeat4j.daemon.resource.DirectorManager;
 import heartbeat4j.daemon.resource.GroupMarkerFiles;
 import heartbeat4j.daemon.resource.MonitorWarnings;
@@ -74,6 +75,7 @@ final class DaemonComponents implements LinkListener {
   private final MonitorWarnings monitorWarnings = new MonitorWarnings(Log::write);
   private final KernelLeases leases;
   private final DirectorManager director;
+  private final ReplicationManager replication;
   private final KnownInterfaces interfaces = new KnownInterfaces();
   private final SilentPeerDiagnosis silentPeers;
   private final VipManager vips;
@@ -119,6 +121,7 @@ final class DaemonComponents implements LinkListener {
         new HealthManager(context, interfaces, runDirectory, context.options().paths().state());
     director =
         new DirectorManager(context, markers, runDirectory, context.options().paths().state());
+    replication = new ReplicationManager(new RealReplicationHost(context), context.configuration());
     silentPeers = new SilentPeerDiagnosis(context);
     links = createLinks(context.configuration());
     linkExpectations = new LinkExpectations(context, this::links);
@@ -199,6 +202,10 @@ final class DaemonComponents implements LinkListener {
     return director;
   }
 
+  ReplicationManager replication() {
+    return replication;
+  }
+
   MetricsService metrics() {
     return metrics;
   }
@@ -270,6 +277,7 @@ final class DaemonComponents implements LinkListener {
     systemd.notifyStopping();
     services.beginShutdown();
     health.beginShutdown();
+    replication.beginShutdown();
     engine.requestShutdown(context.now(), reason);
   }
 

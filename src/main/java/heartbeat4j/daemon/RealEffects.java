@@ -107,6 +107,7 @@ final class RealEffects implements Effects {
             components.vipManager(),
             components.leases(),
             components.director(),
+            components.replication(),
             components.monitorWarnings());
     this.addresses = new RealAddressEffects(context, components, resources);
   }
@@ -374,6 +375,7 @@ final class RealEffects implements Effects {
   @Override
   public void onOutOfBandMessage(Message message) {
     components.historyService().onOutOfBandMessage(message);
+    components.replication().onOutOfBandMessage(message);
   }
 
   /** Registers the callback for a request that the engine answers later. */

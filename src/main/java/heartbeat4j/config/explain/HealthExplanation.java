@@ -190,6 +190,8 @@ public final class HealthExplanation {
           quorum == 1
               ? "while no process %s runs".formatted(name)
               : "while fewer than %d processes %s run".formatted(quorum, name);
+      case Probe.Replica replica ->
+          "while its data of %s may lack commits".formatted(replica.database().name());
       case Probe.File _ -> "while the file %s contains anything but 0".formatted(name);
     };
   }

@@ -78,6 +78,7 @@ public final class ConfigDraft {
   public Optional<ListenAddress> metrics = Optional.empty();
   final HealthDraft health = new HealthDraft();
   public final ResourceTimeoutParser timeouts = new ResourceTimeoutParser();
+  public final ReplicationParser replication = new ReplicationParser(this);
   public final GroupNameParser groupNames = new GroupNameParser(this);
 
   /** In file order. */

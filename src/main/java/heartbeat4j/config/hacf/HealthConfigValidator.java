@@ -4,6 +4,7 @@ import heartbeat4j.config.diagnostics.Problems.Place;
 import heartbeat4j.config.hacf.HealthDraft.Monitored;
 import heartbeat4j.config.hacf.HealthDraft.Tracked;
 import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.config.model.DatabaseResource;
 import heartbeat4j.config.model.Directive;
 import heartbeat4j.config.model.HostFacts;
 import heartbeat4j.config.model.HostFacts.FileKind;
@@ -74,7 +75,7 @@ final class HealthConfigValidator {
                   ConfigText.quoted(trackedInterface.name()));
         }
       }
-      case Probe.Program _, Probe.File _ -> {}
+      case Probe.Program _, Probe.File _, Probe.Replica _ -> {}
     }
   }
 
@@ -106,6 +107,7 @@ final class HealthConfigValidator {
       }
       Optional<String> text = draft.hostFacts.readResourceScript(resource.script());
       if (draft.mayRunHere(group)
+          && DatabaseResource.of(resource).isEmpty()
           && text.filter(script -> lacksStatusAction(draft.hostFacts, script)).isPresent()) {
         line.place()
             .warn(

@@ -48,6 +48,7 @@ final class LineDirectives {
       case NOTIFY, NOTIFY_MASTER, NOTIFY_BACKUP, NOTIFY_FAULT, NOTIFY_STOP ->
           health.parseDirective(place, directive, rest);
       case GROUP_NAME -> draft.groupNames.parseLine(place, ConfigText.splitWords(rest));
+      case REPLICATION -> draft.replication.parseLine(place, rest);
       case RESOURCE_TIMEOUT -> draft.timeouts.parseLine(place, rest);
       case PREEMPT_DELAY ->
           new FailbackDirectiveParser(draft).parsePreemptDelay(place, ConfigText.splitWords(rest));

@@ -1,6 +1,7 @@
 package heartbeat4j.config.hacf;
 
 import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.config.model.DatabaseResource;
 import heartbeat4j.protocol.model.resource.Resource;
 import java.util.List;
 import java.util.stream.Stream;
@@ -37,8 +38,10 @@ record ServiceTraits(List<String> names, List<String> clients, List<String> port
   static ServiceTraits of(Resource service) {
     List<String> arguments = service.arguments();
     boolean agent = service.script().equals("OCF") && arguments.size() >= 2;
+    String program =
+        DatabaseResource.of(service).map(DatabaseResource::driver).orElse(service.script());
     String name =
-        ConfigText.lowerCase(agent ? arguments.get(arguments.size() - 2) : service.script())
+        ConfigText.lowerCase(agent ? arguments.get(arguments.size() - 2) : program)
             .replaceFirst("\\.service$", "");
     // As in postgresql@15-main, postgresql-15 and tomcat10.
     String product = name.replaceFirst("@.*|-?[0-9.]+$", "");

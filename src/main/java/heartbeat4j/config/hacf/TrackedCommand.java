@@ -68,7 +68,7 @@ final class TrackedCommand {
         switch (line.probe()) {
           case Probe.Script script -> script.command();
           case Probe.Program program -> "pidof " + program.name();
-          case Probe.Interface _, Probe.File _ -> "";
+          case Probe.Interface _, Probe.File _, Probe.Replica _ -> "";
         };
     return Optional.of(new TrackedCommand(line.name().text(), command))
         .filter(it -> !it.words.isEmpty() && !it.words.contains("!"));

@@ -10,6 +10,7 @@ import heartbeat4j.config.host.SystemdUnits;
 import heartbeat4j.config.model.AgentAdapter;
 import heartbeat4j.config.model.Capability;
 import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.config.model.DatabaseResource;
 import heartbeat4j.config.model.HostFacts;
 import heartbeat4j.protocol.model.policy.AddressLease;
 import heartbeat4j.protocol.model.resource.AddressArgument;
@@ -40,6 +41,7 @@ final class ResourceWarnings {
   private final AgentChecks agents;
   private final ExclusionChecks exclusion;
   private final ReservedIps reservedIps;
+  private final DatabaseChecks databases;
   private final Map<String, Place> places = new HashMap<>();
 
   private final Prerequisites prerequisites;
@@ -53,6 +55,7 @@ final class ResourceWarnings {
     this.exclusion = new ExclusionChecks(draft);
     this.reservedIps = new ReservedIps(host);
     this.bootServices = new BootServices(host);
+    this.databases = new DatabaseChecks(draft, bootServices);
     this.units = new SystemdUnits(host);
     this.agents = new AgentChecks(host);
     this.prerequisites = new Prerequisites(host);
@@ -74,6 +77,7 @@ final class ResourceWarnings {
     }
     checkNfsExportOrder(place, group);
     exclusion.checkGroup(place, group);
+    databases.checkGroup(place, group);
   }
 
   private void check(Place place, Resource resource, boolean mayRunHere) {
@@ -84,7 +88,9 @@ final class ResourceWarnings {
           "%s: a backslash continues a line only as its very last character", quotedResource);
       return;
     }
-    if (prerequisites.isBuiltInLoadBalancer(resource)) {
+    if (prerequisites.isBuiltInLoadBalancer(resource)
+        || DatabaseResource.of(resource).isPresent()
+        || databases.namesUnknownDriver(resource)) {
       return;
     }
     List<String> missing = prerequisites.describeMissingFiles(resource);
@@ -176,6 +182,7 @@ final class ResourceWarnings {
   /** Runs the checks that need the whole file. */
   void runWholeFileChecks(List<Group> groups) {
     checkOverlappingGroups(groups);
+    databases.checkOtherServices();
     OwnAddresses.check(draft, addresses.virtualIps());
     addresses.checkRoutes();
     draft.addressFaults.addAll(addresses.faults());

@@ -3,6 +3,7 @@ package heartbeat4j.config.host;
 import heartbeat4j.config.model.AgentAdapter;
 import heartbeat4j.config.model.Capability;
 import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.config.model.DatabaseResource;
 import heartbeat4j.config.model.HostFacts;
 import heartbeat4j.config.secrets.MessageMasker;
 import heartbeat4j.config.syntax.IpParser;
@@ -99,7 +100,7 @@ public final class Prerequisites {
   }
 
   private List<String> findMissingFiles(Resource resource) {
-    if (isBuiltInLoadBalancer(resource)) {
+    if (isBuiltInLoadBalancer(resource) || DatabaseResource.of(resource).isPresent()) {
       return List.of();
     }
     if (scriptPath(resource).isPresent()) {

@@ -36,6 +36,7 @@ import java.util.TreeSet;
  * @param labels not part of the {@link #policy}, so that a changed label changes nothing else
  * @param guarantee when a resource may be active on two nodes
  * @param health this node's health checks and notify commands
+ * @param databases the replicated databases, in the order of haresources
  * @param parameters the value of every scalar directive as written, defaults included; by keyword,
  *     as scripts and API clients receive them
  * @param explicitDirectives the directives that are set in ha.cf
@@ -56,11 +57,13 @@ public record Configuration(
     Guarantee guarantee,
     AddressRules addressRules,
     HealthConfig health,
+    List<ReplicatedDatabase> databases,
     Map<String, String> parameters,
     Set<Directive> explicitDirectives) {
   public Configuration {
     media = List.copyOf(media);
     clients = List.copyOf(clients);
+    databases = List.copyOf(databases);
     apiauth = Collections.unmodifiableMap(new LinkedHashMap<>(apiauth));
     env = Collections.unmodifiableMap(new LinkedHashMap<>(env));
     parameters = Collections.unmodifiableMap(new LinkedHashMap<>(parameters));

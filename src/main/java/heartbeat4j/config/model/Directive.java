@@ -106,6 +106,14 @@ public enum Directive {
   SCRIPT_TIMEOUT(TIME, OWN, LOCAL, PUBLIC, RELOAD, "TIME", "timeout of resource start and stop"),
   RESOURCE_TIMEOUT(
       LINE, OWN, LOCAL, RESOURCE, RELOAD, "NAME [start=TIME] [stop=TIME]", "timeout override"),
+  REPLICATION(
+      LINE,
+      OWN,
+      LOCAL,
+      RESOURCE,
+      RELOAD,
+      "NAME [alone=yes] ...",
+      "options of a replicated database"),
   ADDRESS_LEASE(TEXT, OWN, TIMING, PUBLIC, RELOAD, "auto, off, SECONDS", "virtual IP lifetime"),
   ADDRESS_PROBE(TIME, OWN, LOCAL, PUBLIC, RELOAD, "TIME, off", "duration of the conflict probe"),
   ADDRESS_CONFLICT(TEXT, OWN, LOCAL, PUBLIC, RELOAD, "refuse, take", "response to an IP conflict"),

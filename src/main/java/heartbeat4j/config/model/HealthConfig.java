@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The ha.cf settings for health checks, failback and notify commands.
@@ -117,6 +118,22 @@ public record HealthConfig(
         .filter(before.applicationChecks::containsKey)
         .filter(it -> !before.applicationChecks.get(it).equals(applicationChecks.get(it)))
         .toList();
+  }
+
+  /** Adds a check that other nodes need not have. */
+  public HealthConfig withNodeSpecificCheck(Watch watch) {
+    return new HealthConfig(
+        Stream.concat(watches.stream(), Stream.of(watch)).toList(),
+        trackAddressInterfaces,
+        monitors,
+        applicationChecks,
+        monitorsWithTimeout,
+        preemptDelay,
+        failbackWindow,
+        notifies,
+        Stream.concat(nodeSpecificChecks.stream(), Stream.of(watch.check().name()))
+            .sorted()
+            .toList());
   }
 
   public HealthRules rules() {

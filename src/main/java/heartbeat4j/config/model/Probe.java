@@ -13,7 +13,7 @@ public sealed interface Probe {
           other instanceof Script that
               && it.command.equals(that.command)
               && it.user.equals(that.user);
-      case Interface _ -> equals(other);
+      case Interface _, Replica _ -> equals(other);
       case Program it ->
           other instanceof Program that && it.name.equals(that.name) && it.quorum == that.quorum;
       case File it -> other instanceof File that && it.path.equals(that.path);
@@ -50,6 +50,9 @@ public sealed interface Probe {
       check(interval.isPositive(), "interval %s of %s", interval, name);
     }
   }
+
+  /** Passes while this node could be the database's primary; the replication rules decide that. */
+  record Replica(DatabaseResource database) implements Probe {}
 
   /** Passes while the file is missing, is empty or contains 0. */
   record File(String path, Duration interval) implements Probe {

@@ -19,6 +19,7 @@ import heartbeat4j.protocol.model.resource.BuiltInAddresses;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.resource.JobId;
+import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.model.resource.ScriptResult;
 import heartbeat4j.protocol.model.status.GroupPlacement;
 import heartbeat4j.protocol.model.status.Status;
@@ -32,6 +33,7 @@ import heartbeat4j.protocol.model.step.RequestId;
 import heartbeat4j.protocol.node.Node;
 import heartbeat4j.protocol.ownership.ClusterSnapshot;
 import heartbeat4j.protocol.ownership.RestartRules;
+import heartbeat4j.protocol.replication.wire.ReplicationCodec;
 import heartbeat4j.protocol.resources.address.AddressAction;
 import heartbeat4j.protocol.resources.address.AddressEvent;
 import heartbeat4j.protocol.resources.address.AddressMachine;
@@ -333,7 +335,12 @@ public final class Engine implements EventLoop.Driven {
   }
 
   public void onScriptMessage(Moment now, List<Message.Text> texts) {
-    step(now, new Event.ScriptMessage(texts));
+    if (Message.findFieldValue(texts, "t").equals(Optional.of(ReplicationCodec.TYPE))) {
+      String line = "message [%s] ignored: only the daemon may send this message type";
+      effects.log(new Notice(Notice.Level.WARN, line.formatted(ReplicationCodec.TYPE), ""));
+    } else {
+      step(now, new Event.ScriptMessage(texts));
+    }
   }
 
   public void requestShutdown(Moment now, String reason) {
@@ -443,6 +450,21 @@ public final class Engine implements EventLoop.Driven {
   /** See {@link Node#clusterSnapshot}. */
   public Optional<ClusterSnapshot> clusterSnapshot(Moment now) {
     return node.clusterSnapshot(now);
+  }
+
+  public Generation generation() {
+    return node.generation();
+  }
+
+  /** See {@link Node#isEnabledAndManaged}. */
+  public boolean isEnabledAndManaged(GroupName group, Resource resource) {
+    return node.isEnabledAndManaged(group, resource);
+  }
+
+  /** Whether the resource belongs to a line that may be active on this node. */
+  public boolean mayBeActive(Resource resource) {
+    return node.possiblyActiveGroups().stream()
+        .anyMatch(line -> line.resources().stream().anyMatch(resource::isSameAs));
   }
 
   public List<Vip> managedAddresses() {

@@ -58,7 +58,9 @@ public final class HealthCheckScheduler {
     environment.set(Map.copyOf(newEnvironment));
     Map<Probe, List<CheckName>> wanted = new LinkedHashMap<>();
     for (HealthConfig.Watch watch : watches) {
-      wanted.computeIfAbsent(watch.probe(), _ -> new ArrayList<>()).add(watch.check().name());
+      if (!(watch.probe() instanceof Probe.Replica)) {
+        wanted.computeIfAbsent(watch.probe(), _ -> new ArrayList<>()).add(watch.check().name());
+      }
     }
     for (Probe probe : List.copyOf(loops.keySet())) {
       if (!wanted.containsKey(probe)) {
@@ -84,6 +86,8 @@ public final class HealthCheckScheduler {
       case Probe.Program program ->
           startLoop(HealthProbe.forProcessCount(program), program.interval(), names);
       case Probe.File file -> startLoop(HealthProbe.forTrackedFile(file), file.interval(), names);
+      case Probe.Replica _ ->
+          throw new IllegalArgumentException("the replication reports " + probe);
       case Probe.Interface nic -> startLoop(interfaces.apply(nic), INTERFACE_CHECK_INTERVAL, names);
     };
   }

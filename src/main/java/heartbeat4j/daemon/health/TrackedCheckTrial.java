@@ -21,8 +21,8 @@ public final class TrackedCheckTrial {
             case Probe.Script script -> runScript(commands, script, environment);
             case Probe.Program program -> HealthProbe.forProcessCount(program).run();
             case Probe.File file -> HealthProbe.forTrackedFile(file).run();
-            case Probe.Interface _ ->
-                throw new IllegalArgumentException("only the daemon tracks interfaces");
+            case Probe.Interface _, Probe.Replica _ ->
+                throw new IllegalArgumentException("only the daemon tracks " + probe);
           };
       return result.healthy() ? Optional.empty() : Optional.of(result.detail());
     } catch (InterruptedException _) {

@@ -5,10 +5,12 @@ import heartbeat4j.config.model.AgentAdapter;
 import heartbeat4j.config.model.AgentTimeouts;
 import heartbeat4j.config.model.ApplicationCheck;
 import heartbeat4j.config.model.Configuration;
+import heartbeat4j.config.model.DatabaseResource;
 import heartbeat4j.config.model.OcfAgent;
 import heartbeat4j.daemon.config.ConfigReader;
 import heartbeat4j.daemon.config.LocalHostFacts;
 import heartbeat4j.daemon.control.RuntimePaths;
+import heartbeat4j.daemon.replication.ReplicationManager;
 import heartbeat4j.daemon.resource.ResourceAdapters.Command;
 import heartbeat4j.daemon.runtime.DaemonContext;
 import heartbeat4j.daemon.storage.StorageGuard;
@@ -59,6 +61,7 @@ public final class ResourceExecutor implements AutoCloseable {
   private final VipManager vips;
   private final KernelLeases leases;
   private final DirectorManager director;
+  private final ReplicationManager replication;
   private final AddressWorker worker;
   private final ScriptCache scripts;
   private final ResourceAdapters adapters;
@@ -82,6 +85,7 @@ public final class ResourceExecutor implements AutoCloseable {
       VipManager vips,
       KernelLeases leases,
       DirectorManager director,
+      ReplicationManager replication,
       MonitorWarnings monitorWarnings) {
     this.context = context;
     this.monitorWarnings = monitorWarnings;
@@ -90,6 +94,7 @@ public final class ResourceExecutor implements AutoCloseable {
     this.vips = vips;
     this.leases = leases;
     this.director = director;
+    this.replication = replication;
     this.scripts = new ScriptCache(context.scriptLocator()::locate, context::runOnEventLoop);
     Path configuration = context.options().paths().configuration();
     this.adapters =
@@ -122,8 +127,11 @@ public final class ResourceExecutor implements AutoCloseable {
 
   /** Runs an operation that needs no address state; the result goes to the engine. */
   public void run(Action.RunScript job) {
+    Optional<DatabaseResource> database = DatabaseResource.of(job.resource());
     if (job.purpose() == Action.RunScript.Purpose.APPLICATION_CHECK) {
       runApplicationCheck(job);
+    } else if (database.isPresent()) {
+      replication.runResourceOperation(job, database.get(), result -> reportResult(job, result));
     } else if (director.handlesResource(job.resource())) {
       director.runResourceOperation(job, result -> reportResult(job, result));
     } else {
@@ -173,6 +181,7 @@ public final class ResourceExecutor implements AutoCloseable {
       storage.cancel(job);
       runner.abort(job);
       applicationChecks.abort(job);
+      replication.abort(job);
     }
   }
 

@@ -34,6 +34,7 @@ import heartbeat4j.protocol.model.policy.Policy;
 import heartbeat4j.protocol.model.resource.BuiltInAddresses;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.model.status.GroupPlacement;
 import heartbeat4j.protocol.model.status.Status;
 import heartbeat4j.protocol.model.step.Action;
@@ -805,6 +806,14 @@ public final class Node implements ClusterView {
   /** The present if the members are changing, or else when this generation adopted a new list. */
   public Moment lastMemberChangeAt(Moment now) {
     return condition.memberChange().blocksStarts() ? now : nodeListLoadedAt;
+  }
+
+  /**
+   * Whether the resource is neither in maintenance nor disabled. It is false until a peer has
+   * reported the same settings, because the stored ones may be outdated.
+   */
+  public boolean isEnabledAndManaged(GroupName group, Resource resource) {
+    return condition.admin().isEnabledAndManaged(group, resource);
   }
 
   public List<GroupPlacement> groupPlacements(Moment now) {

@@ -121,9 +121,12 @@ record ConfigComparison(
             && hasOtherInput(command.line()));
   }
 
-  /** The state of an interface is no typing error, and the validation reports a missing one. */
+  /**
+   * The state of an interface is no typing error, and the validation reports a missing one. The
+   * check of a replica is generated, and fails on some nodes by design.
+   */
   private boolean isChanged(Watch watch) {
-    return !(watch.probe() instanceof Probe.Interface)
+    return !(watch.probe() instanceof Probe.Interface || watch.probe() instanceof Probe.Replica)
         && loaded.isPresent()
         && (!loaded.get().health().watches().contains(watch)
             || (watch.probe() instanceof Probe.Script script && hasOtherInput(script.command())));

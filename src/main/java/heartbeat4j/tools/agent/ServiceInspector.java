@@ -4,6 +4,7 @@ import heartbeat4j.config.host.BootServices;
 import heartbeat4j.config.host.Prerequisites;
 import heartbeat4j.config.host.SystemdUnits;
 import heartbeat4j.config.model.AgentAdapter;
+import heartbeat4j.config.model.DatabaseResource;
 import heartbeat4j.config.model.HostFacts;
 import heartbeat4j.daemon.control.RuntimePaths;
 import heartbeat4j.linux.process.ScriptEnvironment;
@@ -32,6 +33,10 @@ record ServiceInspector(RuntimePaths paths, HostFacts host, Systemctl systemctl)
     if (prerequisites.isBuiltInLoadBalancer(resource)) {
       return new HostInspection.Service(
           true, false, false, "", Optional.of("it is part of the daemon"));
+    }
+    if (DatabaseResource.of(resource).isPresent()) {
+      // Its server may run on every node, and the daemon adopts it.
+      return new HostInspection.Service(true, false, false, "", Optional.empty());
     }
     Optional<String> path = prerequisites.scriptPath(resource);
     List<String> script = scriptCommand(resource, path);

@@ -288,6 +288,27 @@ public final class Administration {
     return restrictions;
   }
 
+  /**
+   * Whether the settings, as far as a peer has confirmed them, leave the resource to the daemon.
+   */
+  public boolean isEnabledAndManaged(GroupName group, Resource resource) {
+    Resource firstDisabled = restrictions.firstDisabled().get(group);
+    return peers.stream()
+            .flatMap(it -> it.adminReport().stream())
+            .anyMatch(store::hasSameSettingsAs)
+        && inputs.revision() == store.revision()
+        && !restrictions.unmanaged().contains(group)
+        && !restrictions.disabled().contains(group)
+        && (firstDisabled == null || precedes(resource, firstDisabled, group));
+  }
+
+  private boolean precedes(Resource resource, Resource other, GroupName group) {
+    return policy.get().groups().stream()
+        .filter(line -> line.name().equals(group))
+        .flatMap(line -> line.resources().stream().takeWhile(it -> !it.isSameAs(other)))
+        .anyMatch(resource::isSameAs);
+  }
+
   /** Stops the disabled resources of lines that also have enabled ones. */
   public void applyDisabledResources(Restrictions applied) {
     resources.setFirstDisabledResources(applied.firstDisabled());

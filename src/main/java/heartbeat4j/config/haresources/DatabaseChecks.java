@@ -1,0 +1,147 @@
+package heartbeat4j.config.haresources;
+
+import heartbeat4j.config.diagnostics.Problems.Place;
+import heartbeat4j.config.hacf.ConfigDraft;
+import heartbeat4j.config.host.BootServices;
+import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.config.model.DatabaseResource;
+import heartbeat4j.config.model.Directive;
+import heartbeat4j.config.model.HostFacts;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.Resource;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Validates the replicated databases of haresources, and passes the valid ones to the draft. */
+final class DatabaseChecks {
+  /** The name is limited so that the database's health check can be named after it. */
+  private static final Pattern INSTANCE =
+      Pattern.compile("([1-9]\\d{0,2}(?:\\.\\d)?)/\\w[\\w.-]{0,47}");
+
+  private static final int VERSION_MIN = 15;
+  private static final int MEMBERS_MIN = 3;
+  private static final String EXAMPLE = "primary::postgresql::15/main";
+
+  private final ConfigDraft draft;
+  private final HostFacts host;
+  private final BootServices bootServices;
+  private final Map<DatabaseResource, Place> databases = new LinkedHashMap<>();
+
+  /** The resources that may start a PostgreSQL server, by their script. */
+  private final Map<String, Place> services = new LinkedHashMap<>();
+
+  DatabaseChecks(ConfigDraft draft, BootServices bootServices) {
+    this.draft = draft;
+    this.host = draft.hostFacts;
+    this.bootServices = bootServices;
+  }
+
+  void checkGroup(Place place, Group group) {
+    for (Resource resource : group.resources()) {
+      Optional<DatabaseResource> database = DatabaseResource.of(resource);
+      if (database.isPresent()) {
+        checkDatabase(place, group, resource, database.get());
+      } else if (resource.script().startsWith(DatabaseResource.POSTGRESQL)) {
+        services.putIfAbsent(resource.script(), place);
+      } else if (draft.mayRunHere(group) && namesUnknownDriver(resource)) {
+        place.error(
+            "%s: unknown database driver %s, and there is no script \"primary\"; write for example"
+                + " %s",
+            ConfigText.quoted(resource.text()),
+            ConfigText.quoted(resource.arguments().getFirst()),
+            EXAMPLE);
+      }
+    }
+  }
+
+  /** An operator's script may be a link to a disk that only the group's owner has mounted. */
+  boolean namesUnknownDriver(Resource resource) {
+    return resource.script().equals(DatabaseResource.SCRIPT)
+        && !resource.arguments().isEmpty()
+        && DatabaseResource.of(resource).isEmpty()
+        && host.resourceScriptPath(DatabaseResource.SCRIPT).isEmpty()
+        && Stream.of(host.configDirectory() + "/resource.d/", "/etc/init.d/")
+            .flatMap(directory -> host.directoryEntry(directory + DatabaseResource.SCRIPT).stream())
+            .noneMatch(HostFacts.Entry::isLink);
+  }
+
+  private void checkDatabase(
+      Place place, Group group, Resource resource, DatabaseResource database) {
+    String quoted = ConfigText.quoted(resource.text());
+    Matcher instance = INSTANCE.matcher(database.instance());
+    if (!instance.matches()) {
+      place.error(
+          "%s: expected the version and the name that pg_lsclusters shows; write for example %s",
+          quoted, EXAMPLE);
+    } else if (Double.parseDouble(instance.group(1)) < VERSION_MIN) {
+      place.error(
+          "%s: replication needs PostgreSQL %d or newer; upgrade the database first",
+          quoted, VERSION_MIN);
+    } else if (databases.containsKey(database)) {
+      place.error(
+          "%s also occurs in line %d, but a database has one primary; list it once",
+          quoted, databases.get(database).line());
+    } else {
+      databases.put(database, place);
+      checkMembers(place, group, quoted);
+      if (draft.mayRunHere(group)) {
+        warnIfStartedAtBoot(place, database);
+      }
+      draft.replication.addDatabase(place, group, resource);
+    }
+  }
+
+  private void checkMembers(Place place, Group group, String quoted) {
+    if (draft.nodes.size() < MEMBERS_MIN) {
+      place.error(
+          "%s needs at least three members, so that a majority knows which node has all commits;"
+              + " add a witness to ha.cf",
+          quoted);
+    } else if (draft.scalars.isSetTo(Directive.QUORUM, "off")) {
+      place.error("%s needs a majority of the members; remove \"quorum off\" from ha.cf", quoted);
+    } else if (draft.replication.dataNodesOf(group).size() < 2) {
+      place.error(
+          "%s needs a second node for its replica; let a node that is not a witness run this group",
+          quoted);
+    }
+  }
+
+  /** Debian's postgresql.service starts each cluster whose start.conf says "auto". */
+  private void warnIfStartedAtBoot(Place place, DatabaseResource database) {
+    String startConf = "/etc/postgresql/" + database.instance() + "/start.conf";
+    boolean automatic =
+        host.readText(startConf).stream()
+            .flatMap(String::lines)
+            .anyMatch(line -> ConfigText.beforeAnyOf("#", line).strip().equals("auto"));
+    if (automatic) {
+      place.warn(
+          "%s is also started at boot; on every node, write \"manual\" in %s",
+          ConfigText.quoted(unitOf(database)), startConf);
+    } else {
+      bootServices.bootStartWarning(unitOf(database)).ifPresent(it -> place.warn("%s", it));
+    }
+  }
+
+  private static String unitOf(DatabaseResource database) {
+    return DatabaseResource.POSTGRESQL + "@" + database.instance().replace('/', '-');
+  }
+
+  /** Stopping the service "postgresql" stops all clusters of the host, including the replicas. */
+  void checkOtherServices() {
+    for (DatabaseResource database : databases.keySet()) {
+      services.forEach(
+          (script, place) -> {
+            String service = script.replaceFirst("\\.service$", "");
+            if (service.equals(DatabaseResource.POSTGRESQL) || service.equals(unitOf(database))) {
+              place.error(
+                  "%s would start and stop the server of %s; remove it from haresources",
+                  ConfigText.quoted(script), database.name());
+            }
+          });
+    }
+  }
+}

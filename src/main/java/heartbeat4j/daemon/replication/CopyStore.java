@@ -1,0 +1,117 @@
+package heartbeat4j.daemon.replication;
+
+import heartbeat4j.linux.DurableFile;
+import heartbeat4j.linux.state.ReplicationFile;
+import heartbeat4j.linux.threads.Threads;
+import heartbeat4j.linux.threads.WorkerPool;
+import heartbeat4j.protocol.model.Notice;
+import heartbeat4j.protocol.replication.model.ReplicationEvent;
+import heartbeat4j.protocol.replication.model.StoredCopy;
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Reads and writes one database's stored copy on a thread of its own, and delivers the results on
+ * the event loop.
+ *
+ * <p>A file that cannot be read is never replaced. The rules then get a blank copy whose writes all
+ * fail, so that this member does not vote but can still query and stop its server.
+ */
+final class CopyStore {
+  /**
+   * The initial state of the rules.
+   *
+   * @param proposer a random number; it is drawn here because the first one may block
+   */
+  record Loaded(StoredCopy copy, long proposer) {}
+
+  private final ReplicationHost host;
+  private final ReplicationFile file;
+  private final WorkerPool thread = Threads.serial("replication record").prestarted();
+
+  /** Set if the file could not be loaded; never cleared. Used on the store's thread. */
+  private boolean unreadable;
+
+  /** Set by a write that fails, and cleared by one that succeeds. Used on the store's thread. */
+  private boolean failing;
+
+  private volatile boolean readableAgain;
+
+  CopyStore(ReplicationHost host, String database) {
+    this.host = host;
+    this.file = new ReplicationFile(host.stateDirectory(), database);
+  }
+
+  void load(Consumer<Loaded> whenDone) {
+    thread.execute(
+        () -> {
+          SecureRandom random = new SecureRandom();
+          StoredCopy copy = readOrReport().orElse(StoredCopy.blank(random.nextLong()));
+          Loaded loaded = new Loaded(copy, random.nextLong());
+          host.post(() -> whenDone.accept(loaded));
+        });
+  }
+
+  private Optional<StoredCopy> readOrReport() {
+    try {
+      return file.read(this::logError);
+    } catch (IOException | RuntimeException e) {
+      unreadable = true;
+      String cause = e instanceof IOException it ? DurableFile.describeCause(it) : e.toString();
+      logError(
+          "cannot read %s: %s; this member does not vote on the database's primary until it can"
+              .formatted(file.path(), cause));
+      return Optional.empty();
+    }
+  }
+
+  void store(StoredCopy copy, Consumer<ReplicationEvent> whenDone) {
+    thread.execute(
+        () -> {
+          boolean durable = !unreadable && write(copy);
+          if (unreadable) {
+            readableAgain = isReadable();
+          }
+          host.post(() -> whenDone.accept(new ReplicationEvent.StoreFinished(durable)));
+        });
+  }
+
+  private boolean write(StoredCopy copy) {
+    try {
+      file.write(copy);
+      failing = false;
+    } catch (IOException | RuntimeException e) {
+      if (!failing) {
+        logError(
+            DurableFile.describeFailure(
+                file.path(), e instanceof IOException it ? it : new IOException(e)));
+      }
+      failing = true;
+    }
+    return !failing;
+  }
+
+  private boolean isReadable() {
+    try {
+      Optional<StoredCopy> unused = file.read(this::logError);
+      return true;
+    } catch (IOException | RuntimeException _) {
+      return false;
+    }
+  }
+
+  /** Whether the rules should begin again, because the file that they lack can now be loaded. */
+  boolean isReadableAgain() {
+    return readableAgain;
+  }
+
+  private void logError(String text) {
+    host.log(new Notice(Notice.Level.ERROR, text, ""));
+  }
+
+  void close() {
+    thread.shutdown();
+  }
+}
