@@ -10,6 +10,6 @@ public final class PlanText {
   private PlanText() {}
 
   public static String of(Change change, Plan plan) {
-    return String.join("\n", PlanView.lines(change, plan, GroupLabels.NONE, List.of()));
+    return String.join("\n", PlanView.lines(change, plan, GroupLabels.NONE, List.of(), List.of()));
   }
 }

@@ -7,6 +7,7 @@ import heartbeat4j.daemon.monitoring.PublicStatus.RealServer;
 import heartbeat4j.daemon.monitoring.PublicStatus.ResourceGroup;
 import heartbeat4j.daemon.monitoring.PublicStatus.VirtualService;
 import heartbeat4j.linux.log.Counter;
+import heartbeat4j.protocol.model.status.DatabaseStatus;
 import heartbeat4j.protocol.model.status.GroupStatus;
 import heartbeat4j.protocol.model.status.LinkStatus;
 import heartbeat4j.protocol.model.status.NodeStatus;
@@ -16,6 +17,7 @@ import heartbeat4j.protocol.model.status.StatusProblem;
 import io.prometheus.metrics.model.snapshots.Labels;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -84,6 +86,7 @@ final class Metrics {
             .map(it -> Sample.of(it.passing(), "check", it.name(), "group", it.group())));
     writeNodes(status.nodes());
     writeGroups(status);
+    writeDatabases(status.databases());
     writePackets(status);
   }
 
@@ -184,6 +187,48 @@ final class Metrics {
             it ->
                 Sample.of(
                     group.cluster().owners().contains(it), "group", group.name(), "node", it));
+  }
+
+  private void writeDatabases(List<DatabaseStatus> databases) throws IOException {
+    out.writeGauge(
+        "database_synchronous",
+        "1 if commits wait for a replica that streams and could become primary.",
+        databases.stream()
+            .map(it -> Sample.of(it.synchronous(), "database", it.name(), "group", it.group())));
+    out.writeGauge(
+        "database_role",
+        "1 for the role that the replication record gives to the node.",
+        databases.stream().flatMap(Metrics::roleSamples));
+    out.writeGauge(
+        "database_lag_bytes",
+        "The log that the replica lacks; absent while that is unknown.",
+        databases.stream().flatMap(Metrics::lagSamples));
+  }
+
+  private static Stream<Sample> roleSamples(DatabaseStatus database) {
+    List<Sample> samples = new ArrayList<>();
+    for (DatabaseStatus.Member member : database.members()) {
+      for (DatabaseStatus.Role role : DatabaseStatus.Role.values()) {
+        String[] labels = {
+          "database", database.name(), "node", member.node(), "role", OpenEnum.textOf(role)
+        };
+        samples.add(Sample.of(member.role().is(role), labels));
+      }
+    }
+    return samples.stream();
+  }
+
+  private static Stream<Sample> lagSamples(DatabaseStatus database) {
+    return database.members().stream()
+        .filter(it -> it.behindBytes().isPresent())
+        .map(
+            it ->
+                Sample.of(
+                    (double) it.behindBytes().getAsLong(),
+                    "database",
+                    database.name(),
+                    "node",
+                    it.node()));
   }
 
   private void writePackets(PublicStatus status) throws IOException {

@@ -7,6 +7,7 @@ import heartbeat4j.daemon.history.ResourceLabels;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.model.status.ClusterCounts;
+import heartbeat4j.protocol.model.status.DatabaseStatus;
 import heartbeat4j.protocol.model.status.GroupStatus;
 import heartbeat4j.protocol.model.status.GroupSummary;
 import heartbeat4j.protocol.model.status.HealthCheckStatus;
@@ -33,6 +34,7 @@ import java.util.function.UnaryOperator;
  *
  * @param operational this node has joined the cluster and sends heartbeats
  * @param groups by public name, in haresources order
+ * @param databases with the public names of their groups
  * @param quorate absent in a cluster of two nodes
  * @param votes how many nodes are in contact and how many are required; empty with two nodes
  * @param refused the number of refused packets, by reason
@@ -45,6 +47,7 @@ record PublicStatus(
     boolean operational,
     List<Node> nodes,
     Map<String, ResourceGroup> groups,
+    List<DatabaseStatus> databases,
     Optional<Boolean> quorate,
     String votes,
     List<Check> checks,
@@ -124,6 +127,9 @@ record PublicStatus(
         document.state().is(NodeStatus.ACTIVE) && !state.silent(),
         document.nodes().stream().map(node -> toNode(state, node)).toList(),
         groups,
+        document.databases().stream()
+            .map(it -> it.redacted(publicNameOf(it.group(), names)))
+            .toList(),
         document.quorum().map(Status.Quorate::present),
         document.quorum().map(Status.Quorate::detail).orElse(""),
         toChecks(document.checks(), names),

@@ -6,6 +6,7 @@ import heartbeat4j.daemon.monitoring.PublicStatus.Node;
 import heartbeat4j.daemon.monitoring.PublicStatus.RealServer;
 import heartbeat4j.daemon.monitoring.PublicStatus.ResourceGroup;
 import heartbeat4j.daemon.monitoring.PublicStatus.VirtualService;
+import heartbeat4j.protocol.model.status.DatabaseStatus;
 import heartbeat4j.protocol.model.status.GroupSummary;
 import heartbeat4j.protocol.model.status.LinkStatus;
 import heartbeat4j.protocol.model.status.NodeStatus;
@@ -69,6 +70,7 @@ final class StatusPage {
     page.addProblems(status.problems().list());
     page.addNodes(status);
     page.addGroups(status);
+    page.addDatabases(status.databases());
     page.addBalancer(services);
     new FailoverTimelines(page.html, status).addSection(moves);
     return page.endDocument();
@@ -213,6 +215,27 @@ final class StatusPage {
           cluster.nodes().isEmpty() ? "-" : String.join(", ", cluster.nodes()),
           group.ageMillis().isPresent() ? AgeFormat.of(group.ageMillis().getAsLong()) : "-");
       html.add("<td class=note>{}", String.join(", ", group.resources()));
+    }
+    html.add("</table>");
+  }
+
+  private void addDatabases(List<DatabaseStatus> databases) {
+    if (databases.isEmpty()) {
+      return;
+    }
+    html.add("<section id=databases><h2>Databases</h2>");
+    mostSevere(databases, databases.size(), it -> it.synchronous() ? Tone.OK : Tone.WARNING)
+        .forEach(this::addDatabase);
+    html.add("</section>");
+  }
+
+  private void addDatabase(DatabaseStatus database) {
+    html.add("<h3>{} <span class=note>{}</span></h3>", database.name(), database.summary());
+    html.beginTable("Node", "Role", "State", "Behind", "Can take over");
+    for (DatabaseStatus.Member member : database.members()) {
+      html.add("<tr><th scope=row class=node>{}<td>{}<td>", member.node(), member.role());
+      html.addState(Tone.ofDatabaseServer(member.state()), member.state().text());
+      html.add("<td>{}<td>{}", member.describeLag(), member.describeCanTakeOver());
     }
     html.add("</table>");
   }

@@ -1,6 +1,7 @@
 package heartbeat4j.daemon.monitoring;
 
 import heartbeat4j.daemon.history.Failover;
+import heartbeat4j.protocol.model.status.DatabaseStatus;
 import heartbeat4j.protocol.model.status.GroupStatus;
 import heartbeat4j.protocol.model.status.LinkStatus;
 import heartbeat4j.protocol.model.status.NodeStatus;
@@ -50,6 +51,18 @@ enum Tone {
       case STARTING, STOPPING, MAINTENANCE, OBSERVED -> WARNING;
       case UNKNOWN -> UNKNOWN;
       case STOPPED, PARTIAL, FAILING, FAILED, BLOCKED -> CRITICAL;
+    };
+  }
+
+  static Tone ofDatabaseServer(OpenEnum<DatabaseStatus.State> state) {
+    if (state.constant().isEmpty()) {
+      return WARNING;
+    }
+    return switch (state.constant().get()) {
+      case RUNNING, STREAMING -> OK;
+      case NOT_STREAMING, STOPPED, BUSY, REWINDING, COPYING -> WARNING;
+      case UNKNOWN, NO_REPORT -> UNKNOWN;
+      case UNPROTECTED, COMMITS_WAITING, UNRESPONSIVE, NEEDS_COPY, OFFLINE -> CRITICAL;
     };
   }
 

@@ -1,22 +1,17 @@
 package heartbeat4j.tools.cluster;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.linux.threads.Threads;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.ShellWords;
+import heartbeat4j.tools.common.Confirmation;
 import heartbeat4j.tools.common.ExitCode;
 import heartbeat4j.tools.remote.NodeException;
 import heartbeat4j.tools.remote.SshConnector;
-import java.io.BufferedReader;
-import java.io.IOException;
-import java.io.InputStreamReader;
 import java.io.PrintWriter;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CancellationException;
 import picocli.CommandLine.Command;
@@ -101,23 +96,10 @@ abstract class ClusterCommand implements Callable<Integer> {
   }
 
   private void confirm() {
-    if (yes) {
-      return;
-    }
-    try {
-      // Java has no console if the output is piped, as into tee.
-      if (!Files.readSymbolicLink(Path.of("/proc/self/fd/0"))
-          .toString()
-          .matches("/dev/(pts/|tty|console|hvc).*")) {
-        throw new NodeException("nothing was changed: there is no terminal to ask on; add --yes");
-      }
-      spec.commandLine().getErr().append("Continue? [y/N] ").flush();
-      String answer = new BufferedReader(new InputStreamReader(System.in, UTF_8)).readLine();
-      if (answer == null || !answer.strip().matches("(?i)y|yes")) {
-        throw new NodeException("nothing was changed");
-      }
-    } catch (IOException _) {
-      throw new NodeException("nothing was changed: cannot read the answer; add --yes");
+    Optional<String> refusal =
+        yes ? Optional.empty() : Confirmation.ask(spec.commandLine().getErr());
+    if (refusal.isPresent()) {
+      throw new NodeException(refusal.get());
     }
   }
 

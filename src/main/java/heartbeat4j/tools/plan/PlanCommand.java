@@ -17,6 +17,8 @@ import heartbeat4j.daemon.control.plan.PlanInput;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.policy.Policy;
 import heartbeat4j.protocol.model.resource.GroupLabels;
+import heartbeat4j.protocol.model.status.DatabaseStatus;
+import heartbeat4j.protocol.model.status.StatusDocument;
 import heartbeat4j.protocol.ownership.ClusterSnapshot;
 import heartbeat4j.protocol.plan.Change;
 import heartbeat4j.protocol.plan.NoPlanException;
@@ -98,6 +100,7 @@ public final class PlanCommand implements Callable<Integer> {
 
   private final List<Problem> problems = new ArrayList<>();
   private final List<String> needsRestart = new ArrayList<>();
+  private final List<DatabaseStatus> databases = new ArrayList<>();
 
   /** The daemon's labels by group; proposed files override them for the groups that they have. */
   private final SortedMap<String, String> labels = new TreeMap<>();
@@ -113,7 +116,9 @@ public final class PlanCommand implements Callable<Integer> {
     if (!version.equals(new ControlResult.Answered(List.of(Version.text())))) {
       return reportVersionMismatch();
     }
-    WaitReasons.queryStatus(daemon).ifPresent(it -> labels.putAll(it.labels().byGroup()));
+    Optional<StatusDocument> status = WaitReasons.queryStatus(daemon);
+    status.ifPresent(it -> labels.putAll(it.labels().byGroup()));
+    status.ifPresent(it -> databases.addAll(it.databases()));
     return switch (daemon.send(new ControlRequest.Snapshot())) {
       case ControlResult.Answered(List<String> lines) ->
           PlanInput.fromJson(String.join("", lines))
@@ -205,7 +210,8 @@ public final class PlanCommand implements Callable<Integer> {
       out.println(PlanJson.formatPlan(plan, new GroupLabels(labels), problems, needsRestart));
     } else {
       ProblemDigest.of(problems).forEach(out::println);
-      PlanView.lines(change, plan, new GroupLabels(labels), needsRestart).forEach(out::println);
+      PlanView.lines(change, plan, new GroupLabels(labels), needsRestart, databases)
+          .forEach(out::println);
     }
     out.flush();
     boolean unplaced = plan.groups().stream().anyMatch(it -> it.effect() == Plan.Effect.NOWHERE);

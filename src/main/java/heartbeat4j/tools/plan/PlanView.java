@@ -4,6 +4,7 @@ import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.resource.GroupLabels;
 import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.model.resource.Verb;
+import heartbeat4j.protocol.model.status.DatabaseStatus;
 import heartbeat4j.protocol.plan.Change;
 import heartbeat4j.protocol.plan.Plan;
 import heartbeat4j.protocol.plan.Plan.Effect;
@@ -19,7 +20,11 @@ final class PlanView {
   private PlanView() {}
 
   static List<String> lines(
-      Change change, Plan plan, GroupLabels labels, List<String> needsRestart) {
+      Change change,
+      Plan plan,
+      GroupLabels labels,
+      List<String> needsRestart,
+      List<DatabaseStatus> databases) {
     List<String> lines = new ArrayList<>();
     lines.add(describeChange(change) + ": " + summarizeEffects(plan) + ".");
     addSection(
@@ -39,6 +44,7 @@ final class PlanView {
                         || it.alternative().isPresent())
             .flatMap(it -> describeOutcome(it, labels))
             .toList());
+    addSection(lines, "Databases", explainDatabases(plan, databases));
     addSection(lines, "Needs a restart", needsRestart);
     addSection(lines, "Assumptions", plan.assumptions());
     // Names come from configuration files, and must not control the terminal.
@@ -107,6 +113,15 @@ final class PlanView {
             .alternative()
             .map("  After a manual move it stays on %1$s; run ha plan there."::formatted)
             .stream());
+  }
+
+  /** The plan knows a stale replica only by its failing check. */
+  private static List<String> explainDatabases(Plan plan, List<DatabaseStatus> databases) {
+    return plan.groups().stream()
+        .filter(it -> it.effect() != Effect.STAYS)
+        .flatMap(group -> databases.stream().filter(it -> it.group().equals(group.group().text())))
+        .flatMap(it -> it.explain().stream())
+        .toList();
   }
 
   private static void addSection(List<String> lines, String title, List<String> entries) {

@@ -1,5 +1,6 @@
 package heartbeat4j.tools.status;
 
+import heartbeat4j.protocol.model.status.DatabaseStatus;
 import heartbeat4j.protocol.model.status.Status;
 import heartbeat4j.protocol.model.status.StatusDocument;
 import heartbeat4j.protocol.model.status.StatusDocument.Decision;
@@ -104,6 +105,7 @@ record ExplainView(StatusDocument document, List<String> scriptErrors) {
         .forEach(wait -> lines.add("  waits         " + wait));
     document.describeFindings(group).forEach(text -> lines.add("  note          " + text));
     describeOutdatedNodes(_ -> true).forEach(text -> lines.add("  note          " + text));
+    addDatabases(group, lines);
     lines.add("  on this node  " + group.state() + ": " + group.reason());
     for (ResourceView resource : group.resources()) {
       String lastRun = resource.lastRun().isEmpty() ? "not run yet" : resource.lastRun();
@@ -118,6 +120,17 @@ record ExplainView(StatusDocument document, List<String> scriptErrors) {
     scriptErrors.stream()
         .filter(line -> line.startsWith(prefix))
         .forEach(line -> lines.add("  " + line.substring(prefix.length())));
+  }
+
+  private void addDatabases(GroupView group, StringJoiner lines) {
+    List<DatabaseStatus> databases = document.databasesOf(group.name());
+    for (DatabaseStatus database : databases) {
+      lines.add("  database      " + String.join("\n                ", database.explain()));
+    }
+    document.problems().stream()
+        .filter(it -> !databases.isEmpty() && it.subject().equals(group.name()))
+        .filter(it -> it.code() == StatusProblem.Code.GROUP_NOT_RUNNING && it.cause().isPresent())
+        .forEach(it -> lines.add("  next          " + it.nextStep()));
   }
 
   /**

@@ -6,6 +6,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The state of a replicated database. Only {@link Member#detail} can quote a program's output.
@@ -106,13 +107,40 @@ public record DatabaseStatus(
     }
   }
 
-  /** The name of the required check that keeps a stale node from taking its group over. */
-  public String checkName() {
-    return "replication " + name;
-  }
-
   public Optional<Member> findMember(String node) {
     return members.stream().filter(it -> it.node().equals(node)).findFirst();
+  }
+
+  /** Why replication keeps that node from becoming primary; the summary has the background. */
+  public Optional<String> describeObstacle(String node) {
+    Optional<Member> member = findMember(node).filter(it -> !it.canTakeOver().orElse(true));
+    if (member.isEmpty() || record.isEmpty()) {
+      return Optional.empty();
+    }
+    if (!record.get().names(node)) {
+      return Optional.of(node + " may lack commits, so it cannot become primary");
+    }
+    return member
+        .map(Member::detail)
+        .filter(it -> !it.isEmpty())
+        .map(it -> node + " cannot become primary: " + it);
+  }
+
+  /** The summary with this database's name, followed by each node's obstacle. */
+  public List<String> explain() {
+    return Stream.concat(
+            Stream.of(name + ": " + summary),
+            members.stream().flatMap(it -> describeObstacle(it.node()).stream()))
+        .toList();
+  }
+
+  /** This status with another name for its group, and without any program's output. */
+  public DatabaseStatus redacted(String publicGroup) {
+    List<Member> plain =
+        members.stream()
+            .map(it -> new Member(it.node, it.role, it.state, "", it.behindBytes, it.canTakeOver))
+            .toList();
+    return new DatabaseStatus(name, publicGroup, summary, synchronous, record, plain);
   }
 
   /** The role, state and lag of each node, the primary first. */

@@ -83,10 +83,15 @@ public final class ReplicatedStatus {
   private static boolean isSuperseded(StatusProblem problem, DatabaseStatus database) {
     return switch (problem.code()) {
       // On an asynchronous replica, this check fails although all is well.
-      case CHECK_FAILING -> problem.subject().equals(database.checkName());
+      case CHECK_FAILING -> problem.subject().equals(checkNameOf(database));
       case NO_STANDBY -> problem.subject().equals(database.group()) && !database.synchronous();
       default -> false;
     };
+  }
+
+  /** The name that the configuration gives to the generated check, such as replica:15/main. */
+  private static String checkNameOf(DatabaseStatus database) {
+    return "replica:" + Resource.parse(database.name()).arguments().getLast();
   }
 
   private static void addProblems(
