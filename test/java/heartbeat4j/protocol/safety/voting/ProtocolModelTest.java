@@ -15,20 +15,25 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Checks the Promela models in test/model with Spin. No reachable state may have two owners, and
- * removing any one rule must produce such a state, which shows that the model can detect it.
+ * Checks the Promela models in test/model with Spin. No reachable state may have two owners or lose
+ * a commit, and removing any one rule must produce such a state, which shows that the model can
+ * detect it.
  */
 @Tag("slow")
 class ProtocolModelTest {
   private static final Path MODELS = Path.of("test/model");
   private static final Pattern STATES = Pattern.compile("(\\d+) states, stored");
 
-  /** Ends a program that hangs; the largest search needs seconds. */
+  private static final String HASH_TABLE = "-w21";
+  private static final String LARGE_HASH_TABLE = "-w26";
+
+  /** Ends a program that hangs; the largest search needs about a minute. */
   private static final int TIMEOUT_MINUTES = 8;
 
   @TempDir Path directory;
@@ -55,13 +60,7 @@ class ProtocolModelTest {
   })
   void noReachableStateHasTwoOwners(String model, String macros, int states)
       throws IOException, InterruptedException {
-    String report = search(model, macros, states > 500_000 ? "-O1" : "-O0");
-
-    assertTrue(report.contains("errors: 0"), report);
-    assertFalse(report.contains("Search not completed"), report);
-    Matcher stored = STATES.matcher(report);
-    assertTrue(stored.find(), report);
-    assertEquals(states, Integer.parseInt(stored.group(1)), report);
+    assertComplete(search(model, macros, states > 500_000 ? "-O1" : "-O0"), states);
   }
 
   /** Every configuration here passes above while it has all its rules. */
@@ -110,8 +109,80 @@ class ProtocolModelTest {
         report);
   }
 
-  /** Runs an exhaustive breadth-first search, which has no depth limit; returns its report. */
+  /** The state counts are those of the page on the replication protocol. */
+  @ParameterizedTest
+  @CsvSource({
+    "register.pml, BALLOTS=3, 426550",
+    "voters.pml, SETS=3, 298753",
+    "voters.pml, SETS=2 MEMORY, 217640",
+    "replication.pml, N=2 COMMITS=2 PROMOTIONS=2, 38400",
+    "replication.pml, N=3 COMMITS=1 PROMOTIONS=2, 504365"
+  })
+  void noReachableStateForksTheRecordOrLosesACommit(String model, String macros, int states)
+      throws IOException, InterruptedException {
+    assertComplete(search(model, macros, states > 100_000 ? "-O1" : "-O0"), states);
+  }
+
+  @ParameterizedTest
+  @EnabledIfSystemProperty(named = "model.large", matches = "true")
+  @CsvSource({
+    "register.pml, BALLOTS=4 WIPE, 11981244",
+    "voters.pml, SETS=4, 904609",
+    "replication.pml, N=2 COMMITS=4 PROMOTIONS=4, 4002495",
+    "replication.pml, N=3 COMMITS=2 PROMOTIONS=2, 2930325"
+  })
+  void largerBoundsForkNoRecordAndLoseNoCommit(String model, String macros, int states)
+      throws IOException, InterruptedException {
+    assertComplete(search(model, macros, "-O2", LARGE_HASH_TABLE), states);
+  }
+
+  /** Each configuration here has only behaviours of one that passes above with all its rules. */
+  @ParameterizedTest
+  @CsvSource({
+    "register.pml, BALLOTS=2, C1_PROMISE, forked",
+    "register.pml, BALLOTS=2, C2_DURABLE, forked",
+    "register.pml, BALLOTS=2, C3_HIGHEST, forked",
+    "register.pml, BALLOTS=2 WIPE, C4_IDENTIFIER, forked",
+    "voters.pml, SETS=2, C5_ROUND_1, forked",
+    "register.pml, BALLOTS=2, C5_ROUND_2, forked",
+    "voters.pml, SETS=3, C6_ONE_CHANGE, forked",
+    "voters.pml, SETS=2, C7_CHOSEN, forked",
+    "voters.pml, SETS=2 MEMORY, C7_SAME_VERSION, forked",
+    "replication.pml, N=2 COMMITS=0 PROMOTIONS=2, R1_NAMED_PRIMARY, duplicate",
+    "replication.pml, N=2 COMMITS=2 PROMOTIONS=2, R2_KEEP_REPLICA, lost",
+    "replication.pml, N=2 COMMITS=2 PROMOTIONS=2, R3_REFUSE, lost",
+    "replication.pml, N=2 COMMITS=2 PROMOTIONS=2, R4_RECORD_FIRST, lost",
+    "replication.pml, N=2 COMMITS=2 PROMOTIONS=2, R4_STILL_PRIMARY, lost",
+    "replication.pml, N=2 COMMITS=2 PROMOTIONS=2, R5_CATCH_UP, lost",
+    "replication.pml, N=2 COMMITS=2 PROMOTIONS=2, R5_VERSION, lost",
+    "replication.pml, N=2 COMMITS=2 PROMOTIONS=2, R7_READ, lost",
+    "replication.pml, N=2 COMMITS=2 PROMOTIONS=2, R7_STOP_FIRST, lost"
+  })
+  void removingAReplicationRuleViolatesItsProperty(
+      String model, String macros, String rule, String violation)
+      throws IOException, InterruptedException {
+    String optimisation = macros.contains("MEMORY") ? "-O1" : "-O0";
+
+    String report = search(model, macros + " WITHOUT=" + rule, optimisation);
+
+    assertTrue(report.contains("assertion violated  !(" + violation + ")"), report);
+  }
+
+  private static void assertComplete(String report, int states) {
+    assertTrue(report.contains("errors: 0"), report);
+    assertFalse(report.contains("Search not completed"), report);
+    Matcher stored = STATES.matcher(report);
+    assertTrue(stored.find(), report);
+    assertEquals(states, Integer.parseInt(stored.group(1)), report);
+  }
+
   private String search(String model, String macros, String optimisation)
+      throws IOException, InterruptedException {
+    return search(model, macros, optimisation, HASH_TABLE);
+  }
+
+  /** Runs an exhaustive breadth-first search, which has no depth limit; returns its report. */
+  private String search(String model, String macros, String optimisation, String hashTable)
       throws IOException, InterruptedException {
     Files.copy(MODELS.resolve(model), directory.resolve(model));
     List<String> spin = new ArrayList<>(List.of("spin"));
@@ -130,7 +201,7 @@ class ProtocolModelTest {
             "-o",
             "pan",
             "pan.c"));
-    return run(List.of(directory.resolve("pan").toString(), "-n", "-w21"));
+    return run(List.of(directory.resolve("pan").toString(), "-n", hashTable));
   }
 
   private String run(List<String> command) throws IOException, InterruptedException {
