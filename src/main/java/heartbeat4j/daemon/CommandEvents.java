@@ -45,6 +45,10 @@ final class CommandEvents {
                       ? "ha director: configured weight for " + it.server()
                       : "ha director: weight %d for %s".formatted(it.weight(), it.server()))
               .withDetail(expirySuffix(it.seconds()).strip());
+      case ControlRequest.CopyDatabase(String database) ->
+          commandEvent("ha replica copy").withGroup(resolveGroupName(groups, database));
+      case ControlRequest.AcceptLoss(String database, _) ->
+          commandEvent("ha replica accept-loss").withGroup(resolveGroupName(groups, database));
       case ControlRequest.AcceptMembers _ -> commandEvent("ha accept-members");
       case ControlRequest.Restart _ -> commandEvent("ha restart");
       // Several commands send the others, such as stop and reload.

@@ -27,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /** Passes control socket requests to the event loop and returns the answers. */
 final class ControlDispatcher implements ControlHandler {
@@ -40,6 +41,7 @@ final class ControlDispatcher implements ControlHandler {
   private final Executor statusWriter = Threads.serial("status").prestarted();
   private final BuildInfo build = BuildInfo.read();
   private final ReloadCommandHandler reloadHandler;
+  private final ReplicaRequests replicaRequests;
 
   ControlDispatcher(
       DaemonContext context,
@@ -51,6 +53,10 @@ final class ControlDispatcher implements ControlHandler {
     this.effects = effects;
     this.snapshots = new SnapshotHandler(context, components);
     this.reloadHandler = new ReloadCommandHandler(context, reloader);
+    this.replicaRequests =
+        new ReplicaRequests(
+            components.replication()::submit,
+            (delay, task) -> context.eventLoop().schedule(delay, _ -> task.run()));
   }
 
   @Override
@@ -61,6 +67,14 @@ final class ControlDispatcher implements ControlHandler {
         || request instanceof ControlRequest.RemovalCheck) {
       // It changes nothing, so the history does not record it.
       handle(request, reply);
+    } else if (request instanceof ControlRequest.CopyDatabase copy) {
+      // The answer comes at once, but the history is to record how the copy ends.
+      Consumer<ControlAnswer> ending =
+          components.historyService().recordCommand(copy, client, _ -> {});
+      beginCopy(
+          copy,
+          new PendingRequest(copy, context::now, () -> SocketHangup.isClosed(client), reply),
+          ending);
     } else {
       ControlRequest resolved = labelTranslator().resolve(request);
       dispatch(
@@ -104,11 +118,7 @@ final class ControlDispatcher implements ControlHandler {
           submitCommand(new Event.OperatorCommand.ConfirmFence(NodeName.of(node)), pending);
       case ControlRequest.Fence(String node, boolean dryRun) ->
           handleFenceRequest(NodeName.of(node), dryRun, pending);
-      case ControlRequest.Move(String group, String node, long seconds, String reason) ->
-          submitCommand(
-              new Event.OperatorCommand.Move(
-                  new GroupName(group), NodeName.of(node), Duration.ofSeconds(seconds), reason),
-              pending);
+      case ControlRequest.Move move -> submitMove(move, pending);
       case ControlRequest.Clear(String group) ->
           submitCommand(new Event.OperatorCommand.Clear(new GroupName(group)), pending);
       case ControlRequest.Administer command ->
@@ -116,6 +126,11 @@ final class ControlDispatcher implements ControlHandler {
       case ControlRequest.Balancer _ -> components.director().replyWithStatus(reply);
       case ControlRequest.Weigh operatorCommand ->
           components.director().overrideWeight(operatorCommand, pending::tryBegin, pending::reply);
+      case ControlRequest.CopyDatabase copy -> beginCopy(copy, pending, _ -> {});
+      case ControlRequest.CopyResult(String database) ->
+          context.eventLoop().post(_ -> reply.accept(replicaRequests.copyResult(database)));
+      case ControlRequest.AcceptLoss loss ->
+          carryOut(pending, _ -> replicaRequests.acceptLoss(loss, pending::reply));
       case ControlRequest.Parameter(String name) ->
           context.eventLoop().post(_ -> reply.accept(parameterAnswer(name)));
       case ControlRequest.History query ->
@@ -169,6 +184,37 @@ final class ControlDispatcher implements ControlHandler {
         engine ->
             engine.onOperatorCommand(
                 context.now(), effects.registerReplyCallback(reply), operatorCommand));
+  }
+
+  /** The core refuses a stale replica for its failing check; the database's reason is added. */
+  private void submitMove(ControlRequest.Move move, PendingRequest pending) {
+    var command =
+        new Event.OperatorCommand.Move(
+            new GroupName(move.group()),
+            NodeName.of(move.node()),
+            Duration.ofSeconds(move.seconds()),
+            move.reason());
+    carryOut(
+        pending,
+        engine -> {
+          UnaryOperator<ControlAnswer> explain =
+              context.configuration().databases().isEmpty()
+                  ? UnaryOperator.identity()
+                  : ReplicaRequests.refusalExplainer(components.buildStatus(engine), move);
+          Consumer<ControlAnswer> reply =
+              answer -> pending.reply(labelTranslator().label(explain.apply(answer)));
+          engine.onOperatorCommand(context.now(), effects.registerReplyCallback(reply), command);
+        });
+  }
+
+  private void beginCopy(
+      ControlRequest.CopyDatabase copy, PendingRequest pending, Consumer<ControlAnswer> ending) {
+    carryOut(
+        pending,
+        _ -> {
+          replicaRequests.beginCopy(copy.database(), ending);
+          pending.reply(ControlAnswer.Ok.of());
+        });
   }
 
   /** Makes the change on the event loop, unless it is too late by then. */

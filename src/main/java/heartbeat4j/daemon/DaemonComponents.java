@@ -5,6 +5,7 @@ import heartbeat4j.config.model.Configuration;
 import heartbeat4j.daemon.config.ConfigMapper;
 import heartbeat4j.daemon.control.Version;
 import heartbeat4j.daemon.control.status.GroupAges;
+import heartbeat4j.daemon.control.status.WallTimeFormat;
 import heartbeat4j.daemon.engine.DropReason;
 import heartbeat4j.daemon.engine.Engine;
 import heartbeat4j.daemon.engine.SignedMessageCodec;
@@ -43,6 +44,7 @@ import heartbeat4j.protocol.model.status.HelperStatus;
 import heartbeat4j.protocol.model.status.Status;
 import heartbeat4j.protocol.model.status.StatusDocument;
 import heartbeat4j.protocol.model.status.StatusProblem.Code;
+import heartbeat4j.protocol.replication.status.ReplicatedStatus;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -405,7 +407,9 @@ final class DaemonComponents implements LinkListener {
             ignoredMessageCounts(engine),
             Optional.of(loadedKeys()));
     groupAges.update(now, recordPlacements(engine, now));
-    return StatusDocuments.of(status, now, daemonState, groupAges::ageMillis)
+    StatusDocument document = StatusDocuments.of(status, now, daemonState, groupAges::ageMillis);
+    return ReplicatedStatus.addTo(
+            document, replication.views(), it -> WallTimeFormat.local().format(it))
         .withLabels(context.configuration().labels());
   }
 

@@ -30,6 +30,9 @@ class ControlRequestTest {
     requests.add(new ControlRequest.Balancer());
     requests.add(new ControlRequest.Weigh("198.51.100.11:80", 0, 1800));
     requests.add(new ControlRequest.Weigh("198.51.100.11", -1, 0));
+    requests.add(new ControlRequest.CopyDatabase("primary::postgresql::15/main"));
+    requests.add(new ControlRequest.CopyResult("primary::postgresql::15/main"));
+    requests.add(new ControlRequest.AcceptLoss("primary::postgresql::15/main", 7));
     requests.add(new ControlRequest.Debug(1));
     requests.add(new ControlRequest.Debug(-1));
     requests.add(new ControlRequest.Version());
@@ -69,6 +72,11 @@ class ControlRequestTest {
         "parameter a b",
         "debug",
         "debug 1",
+        "replica",
+        "replica copy",
+        "replica accept-loss db",
+        "replica accept-loss db -1",
+        "replica accept-loss db 99999999999999999999",
         "stop now",
         "rm -rf /"
       })
@@ -100,7 +108,15 @@ class ControlRequestTest {
             .toList();
 
     assertEquals(
-        List.of("status", "parameter deadtime", "snapshot", "balancer", "version", "build", "ping"),
+        List.of(
+            "status",
+            "parameter deadtime",
+            "snapshot",
+            "balancer",
+            "replica result primary::postgresql::15/main",
+            "version",
+            "build",
+            "ping"),
         reading);
   }
 

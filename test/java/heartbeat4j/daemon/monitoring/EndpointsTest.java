@@ -20,6 +20,7 @@ import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.resource.GroupLabels;
 import heartbeat4j.protocol.model.status.StatusDocument;
 import heartbeat4j.protocol.model.step.OwnershipReason;
+import heartbeat4j.protocol.replication.status.DatabaseFixture;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -124,6 +125,26 @@ class EndpointsTest {
             .document();
 
     assertEquals(expected, status(OWNER));
+  }
+
+  @Test
+  void metricsHaveTheRolesAndTheLagOfADatabase() throws IOException, InterruptedException {
+    daemon.document = new DatabaseFixture().inGroup("Db::hunter").lagging(4096).document();
+    String database = "{database=\"" + DatabaseFixture.NAME + "\",";
+
+    String metrics = metrics();
+
+    assertHasLine(metrics, "heartbeat_database_synchronous" + database + "group=\"Db\"} 1.0");
+    assertHasLine(
+        metrics, "heartbeat_database_role" + database + "node=\"alice\",role=\"primary\"} 1.0");
+    assertHasLine(
+        metrics, "heartbeat_database_role" + database + "node=\"bob\",role=\"primary\"} 0.0");
+    assertHasLine(metrics, "heartbeat_database_lag_bytes" + database + "node=\"bob\"} 4096.0");
+  }
+
+  @Test
+  void clusterWithoutADatabaseHasNoMetricsForOne() throws IOException, InterruptedException {
+    assertFalse(metrics().contains("heartbeat_database"));
   }
 
   @Test

@@ -13,6 +13,9 @@ import heartbeat4j.daemon.history.Failover;
 import heartbeat4j.daemon.history.HistoryEvent;
 import heartbeat4j.daemon.history.TimedEvent;
 import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.status.StatusDocument;
+import heartbeat4j.protocol.replication.model.ServerCondition;
+import heartbeat4j.protocol.replication.status.DatabaseFixture;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -195,10 +198,28 @@ class StatusPageTest {
         "primary", millis, HistoryEvent.of(kind).withPeer("secondary").withGroup(group));
   }
 
+  @Test
+  void pageShowsADatabaseWithoutItsServersOutputOrItsGroupsArguments() throws IOException {
+    DatabaseFixture database = new DatabaseFixture().inGroup("Db::hunter").withoutReplica();
+    database.report(DatabaseFixture.BOB, ServerCondition.NEEDS_COPY, "FATAL: hunter");
+
+    assertInOrder(
+        text("database", database.document()),
+        "the replica bob needs a full copy of the data",
+        "Next: run ha replica copy primary::postgresql::15/main on bob",
+        "Databases primary::postgresql::15/main only alice has the commits since 10:12:31",
+        "alice primary running - -",
+        "bob replica needs copy - no");
+  }
+
   private String text(String name) throws IOException {
+    return text(name, cluster.document());
+  }
+
+  private String text(String name, StatusDocument document) throws IOException {
     var state =
         new StatusSource.NodeState(
-            cluster.document(), List.of(), false, "shop", List.of(NodeName.of("carol")));
+            document, List.of(), false, "shop", List.of(NodeName.of("carol")));
     var service = new DirectorView.Service("192.0.2.10:80 tcp", "rr", true, "", servers);
     String html =
         StatusPage.render(

@@ -147,6 +147,51 @@ public sealed interface ControlRequest {
     }
   }
 
+  /** Begin to replace this node's data by a copy; {@link CopyResult} reports how that ends. */
+  record CopyDatabase(String database) implements ControlRequest {
+    public CopyDatabase {
+      check(isSingleArgument(database), "database \"%s\"", database);
+    }
+  }
+
+  /** The state of the last copy. Its failure is the failure of this request. */
+  record CopyResult(String database) implements ControlRequest {
+    /** The answer while the copy runs. */
+    public static final String RUNNING = "running";
+
+    /** The first line of the answer after a successful copy; a remark may follow. */
+    public static final String DONE = "done";
+
+    public CopyResult {
+      check(isSingleArgument(database), "database \"%s\"", database);
+    }
+  }
+
+  /**
+   * Make this node's data the database, and give up the commits that it lacks.
+   *
+   * @param version of the record that the operator has been shown; 0 if there was none
+   */
+  record AcceptLoss(String database, long version) implements ControlRequest {
+    /** How long the daemon waits for the other members before it gives up. */
+    public static final Duration WAIT_MAX = Duration.ofSeconds(30);
+
+    public AcceptLoss {
+      check(isSingleArgument(database), "database \"%s\"", database);
+      check(version >= 0, "version %d", version);
+    }
+
+    @Override
+    public Duration timeout() {
+      return ControlClient.TIMEOUT.plus(WAIT_MAX);
+    }
+
+    @Override
+    public Duration completionTime() {
+      return WAIT_MAX.plusSeconds(1);
+    }
+  }
+
   /** Exit without stopping resources, and make the peers wait for the next daemon. */
   record Restart(int seconds) implements ControlRequest {
     /** The default: the time that a daemon needs to exit and start, with a wide margin. */
@@ -267,6 +312,7 @@ public sealed interface ControlRequest {
       case "set" -> parseSettingChange(tokens);
       case "balancer" -> requireNoArguments(noArguments, command, new Balancer());
       case "weigh" -> parseWeightOverride(tokens);
+      case "replica" -> parseReplica(tokens);
       case "history" -> parseHistory(tokens);
       default ->
           new Parsed.Invalid(
@@ -275,7 +321,7 @@ public sealed interface ControlRequest {
                   + visibleAsciiOnly(command)
                   + "\"; known: status standby takeover stop restart reload fence"
                   + " fence-confirm move clear balancer weigh parameter debug"
-                  + " set history snapshot restart-check removal-check"
+                  + " set replica history snapshot restart-check removal-check"
                   + " version ping");
     };
   }
@@ -321,6 +367,21 @@ public sealed interface ControlRequest {
     return valid
         ? new Parsed.Valid(new Fence(tokens.get(1), tokens.get(2).equals("dry-run")))
         : new Parsed.Invalid("usage: fence NODE yes|dry-run");
+  }
+
+  private static Parsed parseReplica(List<String> tokens) {
+    if (tokens.size() == 3 && tokens.get(1).equals("copy")) {
+      return new Parsed.Valid(new CopyDatabase(tokens.get(2)));
+    }
+    if (tokens.size() == 3 && tokens.get(1).equals("result")) {
+      return new Parsed.Valid(new CopyResult(tokens.get(2)));
+    }
+    return tokens.size() == 4
+            && tokens.get(1).equals("accept-loss")
+            && tokens.get(3).matches("[0-9]{1,18}")
+        ? new Parsed.Valid(new AcceptLoss(tokens.get(2), Long.parseLong(tokens.get(3))))
+        : new Parsed.Invalid(
+            "usage: replica copy|result DATABASE, or replica accept-loss DATABASE VERSION");
   }
 
   private static Parsed parseHistory(List<String> tokens) {
@@ -422,6 +483,10 @@ public sealed interface ControlRequest {
       case Balancer _ -> "balancer";
       case Weigh(String server, int weight, long seconds) ->
           "weigh %s %d %d".formatted(server, weight, seconds);
+      case CopyDatabase(String database) -> "replica copy " + database;
+      case CopyResult(String database) -> "replica result " + database;
+      case AcceptLoss(String database, long version) ->
+          "replica accept-loss " + database + " " + version;
       case Debug(int step) -> step > 0 ? "debug +1" : "debug -1";
       case History(String node, long seconds, long before) ->
           node.isEmpty() ? "history" : "history " + node + " " + seconds + " " + before;
@@ -434,7 +499,15 @@ public sealed interface ControlRequest {
   /** True for the queries that any local user may send. */
   default boolean isReadOnly() {
     return switch (this) {
-      case Status _, Snapshot _, Balancer _, Parameter _, History _, Version _, Build _, Ping _ ->
+      case Status _,
+          Snapshot _,
+          Balancer _,
+          CopyResult _,
+          Parameter _,
+          History _,
+          Version _,
+          Build _,
+          Ping _ ->
           true;
       case Standby _,
           ScriptErrors _,
@@ -451,6 +524,8 @@ public sealed interface ControlRequest {
           Clear _,
           Administer _,
           Weigh _,
+          CopyDatabase _,
+          AcceptLoss _,
           Debug _ ->
           false;
     };

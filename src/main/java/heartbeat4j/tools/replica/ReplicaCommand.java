@@ -18,7 +18,7 @@ import picocli.CommandLine.Spec;
       "Show, set up or repair the replication of a database.",
       "Without a subcommand, it shows each node's role and lag, and whether it can take over."
     },
-    subcommands = {},
+    subcommands = {CopyCommand.class, AcceptLossCommand.class},
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
       " 0:a failover would lose no commit, or there is no replicated database",

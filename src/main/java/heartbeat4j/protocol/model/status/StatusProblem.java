@@ -478,6 +478,11 @@ public record StatusProblem(
 
   /** The next step, divided before its command; undivided if another release has worded it. */
   public List<String> nextStepParts() {
+    // Only the problems of a database have both a group and a cause. Each words its own step.
+    int command = nextStep.lastIndexOf(" ha ");
+    if (code.subjectType == SubjectType.GROUP && cause.isPresent() && command > 0) {
+      return List.of(nextStep.substring(0, command), nextStep.substring(command + 1));
+    }
     List<String> parts = standardStepParts(label.orElse(subject));
     return String.join(" ", parts).equals(nextStep) ? parts : List.of(nextStep);
   }

@@ -37,8 +37,11 @@ public final class DatabaseAssessment {
 
   /** The problems that add something to the news that the group runs nowhere. */
   List<StatusProblem> problemsBesidesOutage() {
+    // Without a replica, the stopped primary is the reason why no other node takes over.
+    boolean alone = facts.namedNodes().size() == 1;
     return faults.stream()
-        .filter(it -> it.code() != Code.NO_SYNCHRONOUS_REPLICA && !obstacle.equals(Optional.of(it)))
+        .filter(it -> !obstacle.equals(Optional.of(it)))
+        .filter(it -> it.code() != Code.NO_SYNCHRONOUS_REPLICA || alone)
         .map(this::toProblem)
         .toList();
   }

@@ -30,6 +30,11 @@ record DatabaseFacts(ReplicationView view, DatabaseContext context) {
     return Optional.ofNullable(view.reports().get(node)).filter(_ -> trusted);
   }
 
+  /** Until this node has read its copy of the record, it has no report, not even its own. */
+  boolean isLoaded() {
+    return reportOf(view.settings().self()).isPresent();
+  }
+
   String detailOf(NodeName node) {
     return reportOf(node).map(Report::detail).orElse("");
   }

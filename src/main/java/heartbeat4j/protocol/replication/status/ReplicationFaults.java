@@ -27,7 +27,7 @@ final class ReplicationFaults {
     ReplicationFaults faults = new ReplicationFaults(facts);
     faults.checkWaitingCommits();
     obstacle.ifPresent(faults.found::add);
-    if (!facts.context().disabled()) {
+    if (!facts.context().disabled() && facts.isLoaded()) {
       faults.checkReports();
     }
     facts.view().record().ifPresent(it -> faults.checkRecord(it, obstacle.isPresent()));
@@ -87,13 +87,17 @@ final class ReplicationFaults {
           Code.NO_SYNCHRONOUS_REPLICA,
           primary,
           "%s may acknowledge commits that no replica has",
-          "on %s, undo that setting or disconnect that client; ha replica shows the cause");
+          "on %s, undo that setting or disconnect that client");
     } else if (!facts.isPrimaryRunning()) {
       boolean replica = state == State.STREAMING || state == State.NOT_STREAMING;
+      String subject =
+          record.replica().isPresent()
+              ? "the primary %s "
+              : facts.describeCopies(record) + ", and its server ";
       add(
           Code.NO_SYNCHRONOUS_REPLICA,
           primary,
-          "the primary %s " + (replica ? "runs as a replica" : describe(state)),
+          subject + (replica ? "runs as a replica" : describe(state)),
           "if no start or takeover follows, check the database server and its log on %s");
     } else if (record.replica().isPresent()) {
       checkSynchronousReplica(record.replica().get());

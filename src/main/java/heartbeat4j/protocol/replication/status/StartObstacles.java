@@ -42,12 +42,19 @@ record StartObstacles(DatabaseFacts facts) {
   }
 
   private Diagnosis diagnoseMissingRecord() {
+    NodeName self = facts.view().settings().self();
+    if (!facts.isLoaded()) {
+      return new Diagnosis(
+          Code.RECORD_INCOMPLETE,
+          self + " has not read its replication record yet",
+          "if it lasts, check the state directory and log of " + self);
+    }
     List<NodeName> members = facts.view().settings().members();
     List<NodeName> silent = facts.silentMembers();
     if (members.stream().anyMatch(it -> !silent.contains(it) && !facts.isBlank(it))) {
       return new Diagnosis(
           Code.RECORD_INCOMPLETE,
-          facts.view().settings().self() + " has not received the replication record",
+          self + " has not received the replication record",
           "wait until the primary sends it; on another node, run ha status");
     }
     if (!silent.isEmpty()) {

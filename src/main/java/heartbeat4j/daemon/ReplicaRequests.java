@@ -1,0 +1,114 @@
+package heartbeat4j.daemon;
+
+import heartbeat4j.daemon.control.ControlAnswer;
+import heartbeat4j.daemon.control.ControlRequest;
+import heartbeat4j.daemon.control.ControlRequest.CopyResult;
+import heartbeat4j.daemon.replication.ReplicationManager.Reply;
+import heartbeat4j.protocol.model.ControlCharacters;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.status.DatabaseStatus;
+import heartbeat4j.protocol.model.status.StatusDocument;
+import heartbeat4j.protocol.replication.model.ReplicationRequest;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Carries out the requests of {@code ha replica}, on the event loop's thread. A copy can take
+ * hours, so it does not depend on a connection: the command starts it, and polls for its result.
+ */
+final class ReplicaRequests {
+  private static final ControlAnswer COPY_RUNS = ControlAnswer.Ok.of(CopyResult.RUNNING);
+
+  /** Passes a request to the replication rules, and returns the means to cancel it. */
+  interface Submitter {
+    Runnable submit(String database, ReplicationRequest request, Consumer<Reply> whenDone);
+  }
+
+  private final Submitter rules;
+  private final BiConsumer<Duration, Runnable> scheduler;
+
+  /** The state of the last copy of each database; only root adds an entry. */
+  private final Map<String, ControlAnswer> copies = new TreeMap<>();
+
+  ReplicaRequests(Submitter rules, BiConsumer<Duration, Runnable> scheduler) {
+    this.rules = rules;
+    this.scheduler = scheduler;
+  }
+
+  /** Does nothing while a copy runs, so that a repeated command waits for the same copy. */
+  void beginCopy(String database, Consumer<ControlAnswer> ending) {
+    if (COPY_RUNS.equals(copies.put(database, COPY_RUNS))) {
+      return;
+    }
+    var _ =
+        rules.submit(
+            database,
+            new ReplicationRequest.Copy(),
+            reply -> {
+              ControlAnswer answer = toAnswer(reply, CopyResult.DONE);
+              copies.put(database, answer);
+              ending.accept(answer);
+            });
+  }
+
+  ControlAnswer copyResult(String database) {
+    return copies.getOrDefault(
+        database, new ControlAnswer.Failed("this daemon has made no copy; a restart ends a copy"));
+  }
+
+  /** The reply must ignore all answers but the first. */
+  void acceptLoss(ControlRequest.AcceptLoss request, Consumer<ControlAnswer> reply) {
+    Duration limit = ControlRequest.AcceptLoss.WAIT_MAX;
+    Runnable cancel =
+        rules.submit(
+            request.database(),
+            new ReplicationRequest.AcceptLoss(request.version()),
+            it -> reply.accept(toAnswer(it)));
+    scheduler.accept(
+        limit,
+        () -> {
+          cancel.run();
+          reply.accept(
+              new ControlAnswer.Failed(
+                  ("too few members have answered within %d s; the change may still have been"
+                          + " stored, so check with ha replica")
+                      .formatted(limit.toSeconds())));
+        });
+  }
+
+  private static ControlAnswer toAnswer(Reply reply, String... firstLines) {
+    String text = ControlCharacters.toSpaces(reply.text()).strip();
+    if (reply.result() != ReplicationRequest.Result.SUCCEEDED) {
+      return new ControlAnswer.Failed(text.isEmpty() ? "it has failed; see the log" : text);
+    }
+    return new ControlAnswer.Ok(
+        Stream.concat(Stream.of(firstLines), Stream.of(text)).filter(it -> !it.isEmpty()).toList());
+  }
+
+  /** Adds to a refusal of the move why the target cannot become primary, if it cannot. */
+  static UnaryOperator<ControlAnswer> refusalExplainer(
+      StatusDocument status, ControlRequest.Move move) {
+    List<DatabaseStatus> databases =
+        status.findGroup(move.group()).map(it -> status.databasesOf(it.name())).orElse(List.of());
+    String node = NodeName.of(move.node()).text();
+    String reasons =
+        databases.stream()
+            .flatMap(
+                it ->
+                    it.describeObstacle(node).stream()
+                        .map(text -> "; %s (%s: %s)".formatted(text, it.name(), it.summary())))
+            .map(ControlCharacters::toSpaces)
+            .collect(Collectors.joining());
+    return answer ->
+        answer instanceof ControlAnswer.Refused(String reason, boolean temporary)
+            ? new ControlAnswer.Refused(reason + reasons, temporary)
+            : answer;
+  }
+}
