@@ -31,6 +31,7 @@ import heartbeat4j.protocol.model.step.RequestId;
 import heartbeat4j.protocol.model.step.StateChange;
 import heartbeat4j.protocol.model.step.TakeoverWaits;
 import heartbeat4j.protocol.placement.PlacementFactory;
+import heartbeat4j.protocol.replication.wire.ReplicationCodec;
 import heartbeat4j.protocol.resources.address.AddressPolicy;
 import heartbeat4j.protocol.resources.address.FakeHost;
 import heartbeat4j.protocol.wire.Encoded;
@@ -97,6 +98,18 @@ class EngineTest {
   private void sendScriptMessage(String type, String value) {
     engine.onScriptMessage(
         START, List.of(new Message.Text("t", type), new Message.Text("word", value)));
+  }
+
+  @Test
+  void scriptCannotSendReplicationMessages() {
+    effects.packets.clear();
+
+    engine.onScriptMessage(
+        START,
+        List.of(new Message.Text("t", ReplicationCodec.TYPE), new Message.Text("dest", "*")));
+
+    assertEquals(List.of(), effects.messages());
+    assertTrue(effects.lines.stream().anyMatch(line -> line.contains("only the daemon may send")));
   }
 
   /** Heartbeat 3 would request a skipped sequence number four times a second, forever. */

@@ -9,6 +9,7 @@ import heartbeat4j.protocol.replication.model.ReplicationEvent;
 import heartbeat4j.protocol.replication.model.StoredCopy;
 import java.io.IOException;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -20,6 +21,8 @@ import java.util.function.Consumer;
  * fail, so that this member does not vote but can still query and stop its server.
  */
 final class CopyStore {
+  private static final Duration RETRY_INTERVAL = Duration.ofSeconds(2);
+
   /**
    * The initial state of the rules.
    *
@@ -59,6 +62,7 @@ final class CopyStore {
       return file.read(this::logError);
     } catch (IOException | RuntimeException e) {
       unreadable = true;
+      host.post(this::scheduleRetry);
       String cause = e instanceof IOException it ? DurableFile.describeCause(it) : e.toString();
       logError(
           "cannot read %s: %s; this member does not vote on the database's primary until it can"
@@ -71,9 +75,6 @@ final class CopyStore {
     thread.execute(
         () -> {
           boolean durable = !unreadable && write(copy);
-          if (unreadable) {
-            readableAgain = isReadable();
-          }
           host.post(() -> whenDone.accept(new ReplicationEvent.StoreFinished(durable)));
         });
   }
@@ -93,12 +94,16 @@ final class CopyStore {
     return !failing;
   }
 
-  private boolean isReadable() {
+  private void scheduleRetry() {
+    host.schedule(RETRY_INTERVAL, () -> thread.execute(this::retryRead));
+  }
+
+  private void retryRead() {
     try {
       Optional<StoredCopy> unused = file.read(this::logError);
-      return true;
+      readableAgain = true;
     } catch (IOException | RuntimeException _) {
-      return false;
+      host.post(this::scheduleRetry);
     }
   }
 

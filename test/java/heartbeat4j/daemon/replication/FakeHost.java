@@ -1,0 +1,129 @@
+package heartbeat4j.daemon.replication;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import heartbeat4j.config.model.DatabaseResource;
+import heartbeat4j.linux.database.DatabaseDriver;
+import heartbeat4j.protocol.model.CheckName;
+import heartbeat4j.protocol.model.Generation;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.Notice;
+import heartbeat4j.protocol.model.message.Message;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.protocol.replication.model.ReplicationMessage;
+import heartbeat4j.protocol.replication.wire.ReplicationCodec;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+
+/** A daemon whose event loop is the test's thread, and whose clock the test moves. */
+final class FakeHost implements ReplicationHost, CoreState {
+  private record Timer(Moment at, Runnable work) {}
+
+  final FakeDriver driver = new FakeDriver();
+  final List<ReplicationMessage> sent = new ArrayList<>();
+  final List<Boolean> checkResults = new ArrayList<>();
+  final List<String> log = new CopyOnWriteArrayList<>();
+  Generation generation = new Generation(1);
+  boolean managed = true;
+  boolean active;
+  int openedDrivers;
+
+  private final Path directory;
+  private final BlockingQueue<Runnable> queue = new LinkedBlockingQueue<>();
+  private final List<Timer> timers = new ArrayList<>();
+  private volatile Moment now = new Moment(1_000_000_000_000L);
+
+  FakeHost(Path directory) {
+    this.directory = directory;
+  }
+
+  /** Handles the results of other threads, without moving the clock, until the fact holds. */
+  void runUntil(BooleanSupplier fact) throws InterruptedException {
+    long start = System.nanoTime();
+    while (!fact.getAsBoolean()) {
+      assertTrue(System.nanoTime() - start < TimeUnit.SECONDS.toNanos(30), log::toString);
+      Runnable work = queue.poll(5, TimeUnit.MILLISECONDS);
+      if (work != null) {
+        work.run();
+      }
+      advance(Duration.ZERO);
+    }
+  }
+
+  void advance(Duration time) {
+    now = now.plus(time);
+    List<Timer> due = timers.stream().filter(it -> now.hasReached(it.at())).toList();
+    timers.removeAll(due);
+    due.forEach(it -> it.work().run());
+  }
+
+  @Override
+  public Moment now() {
+    return now;
+  }
+
+  @Override
+  public void post(Runnable work) {
+    queue.add(work);
+  }
+
+  @Override
+  public void schedule(Duration delay, Runnable work) {
+    timers.add(new Timer(now.plus(delay), work));
+  }
+
+  @Override
+  public void broadcast(List<Message.Text> fields) {
+    sent.add(ReplicationCodec.decode(fields).orElseThrow().message());
+  }
+
+  @Override
+  public void reportCheck(CheckName name, boolean passing, String detail) {
+    checkResults.add(passing);
+  }
+
+  @Override
+  public void log(Notice notice) {
+    log.add(notice.toString());
+  }
+
+  @Override
+  public Path stateDirectory() {
+    return directory;
+  }
+
+  @Override
+  public DatabaseDriver openDriver(DatabaseResource database) {
+    openedDrivers++;
+    return driver;
+  }
+
+  @Override
+  public Optional<String> findOwnAddress(String networkInterface, boolean prefersIpv6) {
+    return Optional.of("192.0.2.1");
+  }
+
+  @Override
+  public Generation generation() {
+    return generation;
+  }
+
+  @Override
+  public boolean isEnabledAndManaged(GroupName group, Resource resource) {
+    return managed;
+  }
+
+  @Override
+  public boolean mayBeActive(Resource resource) {
+    return active;
+  }
+}
