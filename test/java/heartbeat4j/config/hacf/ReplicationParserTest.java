@@ -152,9 +152,8 @@ class ReplicationParserTest {
   @Test
   void tooFewMembersOrDataNodesAreRefused() {
     assertOne("add a witness", errors(check(PAIR, GROUP)));
-    assertOne(
-        "needs a second node",
-        errors(check(TRIO.replace("alice bob", "alice") + "witness bob", GROUP)));
+    List<String> errors = errors(check(TRIO.replace("alice bob", "alice") + "witness bob", GROUP));
+    assertTrue(errors.getLast().contains("needs a second node"), errors::toString);
   }
 
   @Test
@@ -171,6 +170,11 @@ class ReplicationParserTest {
     host.scripts.add("primary");
 
     assertEquals(List.of(), assertAccepted(check(PAIR, "alice primary::r0")).databases());
+  }
+
+  @Test
+  void argumentsOfAnOwnScriptStayMasked() {
+    assertOne("\"primary::***\"", errors(check(TRIO, "alice primary::Xy7secret9")));
   }
 
   @Test

@@ -63,7 +63,7 @@ class ReplicationManagerTest {
           0);
 
   @TempDir Path directory;
-  private FakeHost host;
+  private FakeReplicationHost host;
   private ReplicationFile file;
   private ReplicationManager manager;
   private StoredCopy bobsCopy = StoredCopy.initial(2, RECORD, 1);
@@ -72,7 +72,7 @@ class ReplicationManagerTest {
 
   @BeforeEach
   void createManager() {
-    host = new FakeHost(directory);
+    host = new FakeReplicationHost(directory);
     file = new ReplicationFile(directory, DATABASE);
     manager = new ReplicationManager(host, configuration(""));
   }

@@ -43,6 +43,10 @@ enum SecretPatterns {
       Pattern.compile("/(?:resource|init)\\.d/([\\w.@-]++) ([^\":]+?) (?:start|stop|status)\\b");
   private static final Pattern ARGUMENT = Pattern.compile("(?:::)*+((?:(?!::)\\S)++)");
 
+  /** A replicated database, also with a misspelt driver or instance. */
+  private static final Pattern DATABASE =
+      Pattern.compile("primary::(?:postgresql(?:::[\\w./-]+)?|\\w+::\\d{1,3}/[\\w.-]+)");
+
   /** Resources whose arguments have a known meaning, besides those of {@link AgentAdapter}. */
   private static final Pattern KNOWN_SCRIPT =
       Pattern.compile(
@@ -121,6 +125,7 @@ enum SecretPatterns {
       String script = match.group(1);
       if (!KNOWN_SCRIPT.matcher(script).matches()
           && AgentAdapter.named(script).isEmpty()
+          && !DATABASE.matcher(ConfigText.withoutTrailing(punctuation, match.group())).matches()
           && !PublicWords.isAddress(
               ConfigText.withoutTrailing(
                   punctuation, ConfigText.beforeAnyOf("%]", match.group())))) {

@@ -75,7 +75,9 @@ public final class ReplicationCodec {
             case "report" -> readReport(fields);
             default -> throw new MalformedException();
           };
-      return Optional.of(new Addressed(fields.words("db").text(), message));
+      String database = fields.text("db");
+      Words.require(!database.isEmpty());
+      return Optional.of(new Addressed(database, message));
     } catch (MalformedException _) {
       return Optional.empty();
     }

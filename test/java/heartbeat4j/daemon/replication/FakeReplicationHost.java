@@ -25,7 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /** A daemon whose event loop is the test's thread, and whose clock the test moves. */
-final class FakeHost implements ReplicationHost, CoreState {
+final class FakeReplicationHost implements ReplicationHost, CoreState {
   private record Timer(Moment at, Runnable work) {}
 
   final FakeDriver driver = new FakeDriver();
@@ -42,7 +42,7 @@ final class FakeHost implements ReplicationHost, CoreState {
   private final List<Timer> timers = new ArrayList<>();
   private volatile Moment now = new Moment(1_000_000_000_000L);
 
-  FakeHost(Path directory) {
+  FakeReplicationHost(Path directory) {
     this.directory = directory;
   }
 
