@@ -1,5 +1,6 @@
 package heartbeat4j.tools.cluster;
 
+import heartbeat4j.config.model.DatabaseResource;
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.model.resource.ResourceIdentity;
@@ -170,8 +171,10 @@ final class ChangeTrial {
     if (monitor.check().isPresent()) {
       return Optional.of(node.checks.tryMonitor(node.wanted, monitor.group(), monitor.resource()));
     }
-    String script = "/" + Resource.parse(monitor.resource()).script();
-    if (node.changedFiles().stream().anyMatch(it -> it.endsWith(script))) {
+    Resource resource = Resource.parse(monitor.resource());
+    String script = "/" + resource.script();
+    // Only the daemon can tell the status of a replicated database.
+    if (DatabaseResource.of(resource).isPresent() || node.changedFiles().stream().anyMatch(it -> it.endsWith(script))) {
       return Optional.empty();
     }
     HostInspection.Service service = node.inspection.service(monitor.resource());
