@@ -158,6 +158,17 @@ class MemberCommandsTest {
   }
 
   @Test
+  void newNodeDiscardsTheReplicationRecordOfItsFormerCluster() throws IOException {
+    storeState(carol, "carol dave");
+    carol.write("haresources", "rw-r--r--", "carol primary::postgresql::15/main\n");
+    Files.writeString(carol.paths.state().resolve("replication-postgresql-15-main"), "id 1\n");
+
+    cluster.run("alice", coordinator -> new NodeAddition(coordinator, "carol", false, true).run());
+
+    assertEquals(List.of("hb_generation"), stateOf(carol));
+  }
+
+  @Test
   void memberThatReturnsKeepsItsState() throws IOException {
     cluster.run("alice", this::addCarol);
     carol.disableAndStop();

@@ -1,7 +1,7 @@
 package heartbeat4j.tools.cluster;
 
-import heartbeat4j.config.model.DatabaseResource;
 import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.config.model.DatabaseResource;
 import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.model.resource.ResourceIdentity;
 import heartbeat4j.protocol.model.status.GroupStatus;
@@ -174,7 +174,8 @@ final class ChangeTrial {
     Resource resource = Resource.parse(monitor.resource());
     String script = "/" + resource.script();
     // Only the daemon can tell the status of a replicated database.
-    if (DatabaseResource.of(resource).isPresent() || node.changedFiles().stream().anyMatch(it -> it.endsWith(script))) {
+    if (DatabaseResource.of(resource).isPresent()
+        || node.changedFiles().stream().anyMatch(it -> it.endsWith(script))) {
       return Optional.empty();
     }
     HostInspection.Service service = node.inspection.service(monitor.resource());

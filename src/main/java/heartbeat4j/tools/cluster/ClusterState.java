@@ -1,5 +1,7 @@
 package heartbeat4j.tools.cluster;
 
+import heartbeat4j.config.ConfigFiles;
+import heartbeat4j.linux.state.ReplicationFile;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.policy.MemberList;
 import heartbeat4j.tools.agent.NodeFile;
@@ -8,6 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The files in a host's state directory that are valid in only one cluster. In another, they would
@@ -16,6 +20,8 @@ import java.util.TreeMap;
  */
 final class ClusterState {
   private static final String LEDGER = "members";
+
+  private static final Pattern DATABASE = Pattern.compile("primary::postgresql::\\d+/[\\w.-]+");
 
   static final List<String> FILES =
       List.of(
@@ -38,8 +44,18 @@ final class ClusterState {
   ClusterState(ClusterNode node) {
     this.node = node;
     directory = Path.of(node.files.backupDirectory()).getParent().getParent();
-    files.putAll(node.files.read(FILES.stream().map(this::pathOf).toList()));
+    files.putAll(
+        node.files.read(Stream.concat(FILES.stream().map(this::pathOf), recordPaths()).toList()));
     files.values().removeIf(it -> !it.exists());
+  }
+
+  /** The replication records of the databases in the host's present or future haresources. */
+  private Stream<String> recordPaths() {
+    return Stream.of(node.present, node.wanted)
+        .map(it -> it.getOrDefault(ConfigFiles.HARESOURCES, NodeFile.MISSING).text())
+        .flatMap(text -> DATABASE.matcher(text).results())
+        .map(it -> new ReplicationFile(directory, it.group()).path().toString())
+        .distinct();
   }
 
   private String pathOf(String name) {
