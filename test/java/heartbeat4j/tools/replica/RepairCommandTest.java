@@ -123,12 +123,18 @@ class RepairCommandTest {
   }
 
   @Test
-  void copyIsRefusedOnThePrimaryAndOnAWitness() {
+  void copyIsRefusedOnANamedNodeAndOnAWitness() {
     assertFailsUnsent(
         new CopyCommand(),
         cluster.seenBy(ALICE).document(),
         "",
-        "alice is the primary on record, so its data is not replaced; run ha status");
+        "alice is the primary, so it may have the only copy of a commit; its data is not replaced");
+    assertFailsUnsent(
+        new CopyCommand(),
+        cluster.seenBy(BOB).document(),
+        "",
+        "bob is the synchronous replica, so it may have the only copy of a commit; its data is not"
+            + " replaced");
     assertFailsUnsent(
         new CopyCommand(),
         cluster.seenBy(CAROL).document(),

@@ -134,6 +134,22 @@ class ReportCommandTest {
     assertHas(files, "alice/config" + root + "/ipmi", "192.0.2.1 *** ***");
   }
 
+  @Test
+  void reportHasTheStatusOfADatabaseButNotItsPassword() throws IOException {
+    String database = "primary::postgresql::15/main";
+    write("ha.d/ha.cf", "node alice\n");
+    write("ha.d/haresources", "alice 192.0.2.10 " + database + "\n");
+    write("etc/postgresql/15/main/heartbeat.pgpass", "*:*:*:replicator:Zq7a\n");
+    String status = database + ": every commit is on alice and bob\ncheck replica:15/main\n";
+    commands = _ -> new HaCommands.Output(0, status);
+
+    Map<String, String> files = report(ExitCode.OK);
+
+    assertHas(files, "alice/status.txt", status);
+    assertHas(files, "alice/config/haresources", database);
+    assertNowhere(files, "Zq7");
+  }
+
   @ParameterizedTest
   @CsvSource({"login,MISSING", "begin,MISSING", "status.txt,INCOMPLETE", "logs/,INCOMPLETE"})
   void lostNodeIsNamedAndTheOthersAreCollected(String step, String verdict) throws IOException {

@@ -40,10 +40,10 @@ final class CopyCommand extends RepairCommand {
     if (database.record().isEmpty()) {
       return dialog.fail("there is no primary to copy from: " + database.summary());
     }
-    if (self.role().is(DatabaseStatus.Role.PRIMARY)) {
+    if (database.record().get().names(self.node())) {
       return dialog.fail(
-          "%s is the primary on record, so its data is not replaced; run ha status"
-              .formatted(self.node()));
+          "%s is the %s, so it may have the only copy of a commit; its data is not replaced"
+              .formatted(self.node(), self.role()));
     }
     List<String> plan =
         List.of(
