@@ -1,16 +1,51 @@
 package heartbeat4j.protocol.replication;
 
 import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.replication.model.DatabaseState;
+import heartbeat4j.protocol.replication.model.DriverOperation;
 import heartbeat4j.protocol.replication.model.ReplicationAction;
 import heartbeat4j.protocol.replication.model.ReplicationEvent;
+import heartbeat4j.protocol.replication.model.ReplicationMessage;
+import heartbeat4j.protocol.replication.model.ReplicationRecord;
+import heartbeat4j.protocol.replication.model.ReplicationRequest;
+import heartbeat4j.protocol.replication.model.ReplicationRequest.Result;
 import heartbeat4j.protocol.replication.model.ReplicationSettings;
 import heartbeat4j.protocol.replication.model.ReplicationView;
 import heartbeat4j.protocol.replication.model.StoredCopy;
+import heartbeat4j.protocol.replication.register.Register;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.LongSupplier;
 
-/** One member's replication rules for one database. */
+/**
+ * One member's replication rules for one database. Besides storing the record, a data node does one
+ * of three things at a time: it carries out a request, supervises its running primary, or keeps its
+ * server a replica.
+ */
 public final class Replication {
+  /** How long a copy may lag behind a change before the status calls it incomplete. */
+  private static final Duration INCOMPLETE_DELAY = Duration.ofSeconds(3);
+
+  private record Active(long id, ReplicationRequest request, RequestTask task) {}
+
+  private final ReplicationContext context;
+  private final EligibilityCheck eligibility;
+  private final StatusCalls statusCalls;
+  private final OwnReport report;
+  private final SortedMap<NodeName, Moment> incompleteSince = new TreeMap<>();
+  private Optional<Active> active = Optional.empty();
+  private Optional<PrimarySupervisor> supervisor = Optional.empty();
+  private Optional<ReplicaKeeper> keeper = Optional.empty();
+
+  /** A copy continues after its request has been cancelled; this suppresses its reply. */
+  private boolean cancelled;
+
   /**
    * Creates the rules when the daemon starts, or when haresources gains the database.
    *
@@ -23,18 +58,228 @@ public final class Replication {
       ReplicationSettings settings,
       StoredCopy stored,
       long proposer,
-      LongSupplier wallSeconds) {}
+      LongSupplier wallSeconds) {
+    context = new ReplicationContext(settings, stored, proposer, wallSeconds);
+    eligibility = new EligibilityCheck(now, context);
+    statusCalls = new StatusCalls(now, context);
+    report = new OwnReport(context, eligibility);
+  }
 
   public List<ReplicationAction> step(Moment now, ReplicationEvent event) {
-    throw new UnsupportedOperationException();
+    context.beginStep();
+    handle(now, event);
+    context.peers().expire(now, context.settings().members());
+    advanceRegister(now);
+    advanceRequest(now);
+    advanceRole(now);
+    statusCalls.advance(now);
+    advanceRegister(now);
+    if (usesServer()) {
+      context.server().inspectIfDue(now, this::createExpectation);
+    }
+    if (context.settings().keepsData()) {
+      eligibility.update(now);
+    }
+    report.update(now, supervisor, keeper);
+    return context.takeActions();
+  }
+
+  private void handle(Moment now, ReplicationEvent event) {
+    switch (event) {
+      case ReplicationEvent.TimePassed _ -> {}
+      case ReplicationEvent.SettingsChanged(ReplicationSettings settings) ->
+          context.setSettings(settings);
+      case ReplicationEvent.MessageArrived(NodeName sender, ReplicationMessage message) ->
+          onMessage(now, sender, message);
+      case ReplicationEvent.StoreFinished(boolean durable) ->
+          context.register().onStoreFinished(now, durable);
+      case ReplicationEvent.Inspected(DatabaseState state) -> context.server().onInspected(state);
+      case ReplicationEvent.InspectionFailed(String reason) ->
+          context.server().onInspectionFailed(reason);
+      case ReplicationEvent.OperationFinished(long id, DriverOperation.Outcome outcome) ->
+          context.server().onOperationFinished(id, outcome);
+      case ReplicationEvent.Requested(long id, ReplicationRequest request) ->
+          onRequested(now, id, request);
+      case ReplicationEvent.Cancelled(long id) -> onCancelled(id);
+    }
+  }
+
+  private void onMessage(Moment now, NodeName sender, ReplicationMessage message) {
+    if (sender.equals(context.self()) || !context.settings().members().contains(sender)) {
+      return;
+    }
+    context.register().onMessage(now, sender, message);
+    if (message instanceof ReplicationMessage.Report received) {
+      if (context.peers().conditionOf(sender).isEmpty()) {
+        // A member that has just started needs the floor before it starts a primary.
+        report.sendEarly();
+      }
+      context.peers().record(now, sender, received);
+    } else if (message instanceof ReplicationMessage.Prepare) {
+      report.sendEarly();
+    }
+  }
+
+  private void onRequested(Moment now, long id, ReplicationRequest request) {
+    boolean isStatus = request instanceof ReplicationRequest.Status;
+    boolean isStop = request instanceof ReplicationRequest.Stop;
+    // A node that has just become a witness may still have to stop its primary.
+    if (!context.settings().keepsData() && context.server().latest().isEmpty()) {
+      Result result = isStatus ? Result.NOT_RUNNING : isStop ? Result.SUCCEEDED : Result.FAILED;
+      reply(id, result, "this node keeps no replica");
+    } else if (isStatus) {
+      statusCalls.add(id);
+    } else if (context.server().isReplacingData()) {
+      reply(id, isStop ? Result.SUCCEEDED : Result.FAILED, "this node's data is being replaced");
+    } else if (active.isPresent() && !isStop && !(request instanceof ReplicationRequest.Start)) {
+      reply(id, Result.FAILED, "another operation on the database is in progress");
+    } else {
+      begin(now, id, request);
+    }
+  }
+
+  private void begin(Moment now, long id, ReplicationRequest request) {
+    boolean isCopy = request instanceof ReplicationRequest.Copy;
+    if (isCopy && supervisor.isPresent()) {
+      reply(id, Result.FAILED, "this node runs the primary");
+      return;
+    }
+    active.ifPresent(_ -> endRequest(Result.FAILED, "a start or stop has interrupted it"));
+    dropRole();
+    RequestTask task =
+        switch (request) {
+          case ReplicationRequest.Start _ -> new PrimaryStart(now, context);
+          case ReplicationRequest.Stop _ -> new PrimaryStop(context);
+          case ReplicationRequest.Copy _ -> new ReplicaCopy(context);
+          case ReplicationRequest.AcceptLoss(long version) -> new LossAcceptance(context, version);
+          case ReplicationRequest.Status _ -> throw new IllegalArgumentException("not a task");
+        };
+    active = Optional.of(new Active(id, request, task));
+    cancelled = false;
+  }
+
+  private void onCancelled(long id) {
+    statusCalls.cancel(id);
+    if (active.filter(it -> it.id() == id).isPresent()) {
+      cancelled = true;
+      if (!(active.get().request() instanceof ReplicationRequest.Copy)) {
+        endRequest(Result.FAILED, "");
+      }
+    }
+  }
+
+  private void endRequest(Result result, String text) {
+    if (!cancelled) {
+      reply(active.orElseThrow().id(), result, text);
+    }
+    active = Optional.empty();
+    context.register().abandonProposal();
+  }
+
+  private void reply(long id, Result result, String text) {
+    context.add(new ReplicationAction.Reply(id, result, text));
+  }
+
+  private void advanceRegister(Moment now) {
+    Register register = context.register();
+    Optional<ReplicationRecord> before = register.chosen();
+    register.advance(now);
+    register
+        .chosen()
+        .filter(it -> !before.equals(Optional.of(it)))
+        .ifPresent(
+            record -> {
+              context.peers().raiseFloor(record.lineage().number(), record.position());
+              context.server().inspectAgain();
+            });
+    SortedSet<NodeName> incomplete = register.incompleteMembers();
+    incompleteSince.keySet().retainAll(incomplete);
+    incomplete.forEach(member -> incompleteSince.putIfAbsent(member, now));
+  }
+
+  private void advanceRequest(Moment now) {
+    active
+        .flatMap(it -> it.task().advance(now))
+        .ifPresent(ending -> endRequest(ending.result(), ending.text()));
+  }
+
+  private void advanceRole(Moment now) {
+    Optional<ServerInspection> observed = context.server().latest();
+    Optional<ReplicationRecord> record = context.register().chosen();
+    if (active.isPresent() || observed.isEmpty()) {
+      return;
+    }
+    if (isLegitimatePrimary(observed.get())) {
+      if (supervisor.isEmpty() && context.server().current().isPresent()) {
+        dropRole();
+        supervisor = Optional.of(new PrimarySupervisor(context));
+      }
+      supervisor.ifPresent(it -> it.advance(now));
+    } else if (record.isEmpty()
+        || context.settings().suspended()
+        || !context.settings().keepsData()) {
+      dropRole();
+    } else {
+      if (keeper.isEmpty()) {
+        dropRole();
+        keeper = Optional.of(new ReplicaKeeper(context));
+      }
+      keeper.get().advance(now, record.get());
+    }
+  }
+
+  private boolean isLegitimatePrimary(ServerInspection observed) {
+    return observed.state().isRunningAsPrimary()
+        && !context.isForeign(observed)
+        && context
+            .register()
+            .chosen()
+            .flatMap(it -> observed.findObjection(context.self(), it))
+            .isEmpty();
+  }
+
+  private void dropRole() {
+    if (supervisor.isPresent() || keeper.isPresent()) {
+      context.register().abandonProposal();
+    }
+    supervisor = Optional.empty();
+    keeper = Optional.empty();
+  }
+
+  /** A witness has no server, unless it has been a data node since this daemon started. */
+  private boolean usesServer() {
+    return context.settings().keepsData() || context.server().latest().isPresent();
+  }
+
+  private ServerInspection.Expectation createExpectation() {
+    Optional<ReplicationRecord> record = context.register().chosen();
+    PeerReports peers = context.peers();
+    return record
+        .map(
+            it ->
+                new ServerInspection.Expectation(record, peers.floorOf(it), peers.positionsIn(it)))
+        .orElse(ServerInspection.Expectation.NONE);
   }
 
   /** When {@link ReplicationEvent.TimePassed} is due; it changes with each step. */
   public Moment wakeAt() {
-    throw new UnsupportedOperationException();
+    Moment inspection = usesServer() ? context.server().wakeAt() : Moment.NEVER;
+    return Moment.earlier(
+        Moment.earlier(context.wakeAt(), report.wakeAt()),
+        Moment.earlier(context.register().wakeAt(), inspection));
   }
 
   public ReplicationView view(Moment now) {
-    throw new UnsupportedOperationException();
+    SortedMap<NodeName, ReplicationMessage.Report> reports = context.peers().all();
+    report.latest().ifPresent(it -> reports.put(context.self(), it));
+    SortedSet<NodeName> incomplete = new TreeSet<>(incompleteSince.keySet());
+    incomplete.removeIf(it -> !now.hasReached(incompleteSince.get(it).plus(INCOMPLETE_DELAY)));
+    Register register = context.register();
+    return new ReplicationView(
+        context.settings(),
+        register.bestKnown(),
+        register.chosen().isPresent(),
+        reports,
+        incomplete);
   }
 }

@@ -1,0 +1,119 @@
+package heartbeat4j.protocol.replication;
+
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.Notice;
+import heartbeat4j.protocol.replication.model.DatabaseState;
+import heartbeat4j.protocol.replication.model.DatabaseState.Data;
+import heartbeat4j.protocol.replication.model.LogPosition;
+import heartbeat4j.protocol.replication.model.ReplicationRecord;
+import heartbeat4j.protocol.replication.model.Voters;
+import heartbeat4j.protocol.replication.register.Proposal;
+import heartbeat4j.protocol.replication.register.RecordChange;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Makes the local data the database, at an operator's request. That begins a new lineage, so no
+ * other node is rewound: their data stays as it is until an operator has it replaced by a copy.
+ */
+final class LossAcceptance implements RequestTask {
+  private final ReplicationContext context;
+  private final long shownVersion;
+  private Optional<Proposal> proposal = Optional.empty();
+
+  LossAcceptance(ReplicationContext context, long shownVersion) {
+    this.context = context;
+    this.shownVersion = shownVersion;
+    context.server().invalidate();
+  }
+
+  @Override
+  public Optional<Ending> advance(Moment now) {
+    if (proposal.isPresent()) {
+      return proposal.get().result().flatMap(this::onResult);
+    }
+    Optional<ServerInspection> observed = context.server().current();
+    Optional<String> refusal = observed.flatMap(this::findRefusal);
+    if (refusal.isPresent()) {
+      return Ending.failed(refusal.get());
+    }
+    proposal = observed.map(it -> context.register().propose(new NewLineage(it.state())));
+    return Optional.empty();
+  }
+
+  private Optional<String> findRefusal(ServerInspection observed) {
+    DatabaseState state = observed.state();
+    if (state.data() == Data.NONE || state.data() == Data.DAMAGED || context.isForeign(observed)) {
+      return Optional.of("this node has no usable data of this database");
+    }
+    if (state.logEnd().equals(LogPosition.NONE)) {
+      return Optional.of("the local server does not answer");
+    }
+    boolean lost = context.register().isMajorityLost();
+    for (var report : context.peers().all().entrySet()) {
+      NodeName node = report.getKey();
+      if (context.peers().runsAsPrimary(node)) {
+        return Optional.of("the primary runs on " + node);
+      }
+      if (!lost && report.getValue().eligible().orElse(isNamed(node))) {
+        return Optional.of(
+            "%s is online, and the record says that it has all commits".formatted(node));
+      }
+    }
+    return context
+        .register()
+        .chosen()
+        .filter(it -> !lost && observed.findObjection(context.self(), it).isEmpty())
+        .map(_ -> "this node has all commits, so there is no loss to accept");
+  }
+
+  private boolean isNamed(NodeName node) {
+    return context.register().bestKnown().filter(it -> it.names(node)).isPresent();
+  }
+
+  private Optional<Ending> onResult(ReplicationRecord record) {
+    if (!record.primary().equals(context.self()) || record.lineage().number() <= shownVersion) {
+      return Ending.failed("the record has changed meanwhile; look at ha replica again");
+    }
+    context.log(
+        Notice.Level.WARN,
+        "this node's data is now the database",
+        "an operator has accepted the loss of all commits after " + record.position());
+    return Ending.succeeded("");
+  }
+
+  private final class NewLineage implements RecordChange {
+    private final DatabaseState state;
+
+    NewLineage(DatabaseState state) {
+      this.state = state;
+    }
+
+    @Override
+    public ReplicationRecord applyTo(ReplicationRecord base) {
+      return base.version() == shownVersion ? createRecord(base.version(), base.voters()) : base;
+    }
+
+    @Override
+    public Optional<ReplicationRecord> replaceLost(
+        Optional<ReplicationRecord> newest, Voters voters) {
+      long version = newest.map(ReplicationRecord::version).orElse(0L);
+      return Optional.of(createRecord(Math.max(version, shownVersion), voters));
+    }
+
+    private ReplicationRecord createRecord(long lastVersion, Voters voters) {
+      // Members may still remember the floor of a lineage whose record is lost.
+      long version = Math.max(lastVersion, context.peers().floorLineage()) + 1;
+      return new ReplicationRecord(
+          version,
+          context.self(),
+          state.address(),
+          Optional.empty(),
+          ReplicationRecord.Lineage.of(version, state.systemId(), List.of(context.self())),
+          state.secured(),
+          voters,
+          context.wallSeconds());
+    }
+  }
+}

@@ -1,0 +1,86 @@
+package heartbeat4j.protocol.replication;
+
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.replication.model.LogPosition;
+import heartbeat4j.protocol.replication.model.ReplicationMessage;
+import heartbeat4j.protocol.replication.model.ReplicationRecord;
+import heartbeat4j.protocol.replication.model.ServerCondition;
+import heartbeat4j.protocol.replication.register.MemberCopies;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The other members' recent reports, and the floor: the highest position that some member knows to
+ * be on every named node. The floor is newer than the record's position, but it is only in memory.
+ */
+final class PeerReports {
+  private record Received(ReplicationMessage.Report report, Moment at) {}
+
+  private final SortedMap<NodeName, Received> byMember = new TreeMap<>();
+  private long floorLineage;
+  private LogPosition floor = LogPosition.NONE;
+
+  void record(Moment now, NodeName member, ReplicationMessage.Report report) {
+    byMember.put(member, new Received(report, now));
+    raiseFloor(report.lineage(), report.floor());
+  }
+
+  void expire(Moment now, List<NodeName> members) {
+    byMember.keySet().retainAll(members);
+    byMember.values().removeIf(it -> now.hasReached(it.at().plus(MemberCopies.LIFETIME)));
+  }
+
+  void raiseFloor(long lineage, LogPosition position) {
+    if (lineage > floorLineage || (lineage == floorLineage && position.hasReached(floor))) {
+      floorLineage = lineage;
+      floor = position;
+    }
+  }
+
+  /** The position that every node that this record names must have reached. */
+  LogPosition floorOf(ReplicationRecord record) {
+    return record.lineage().number() == floorLineage
+        ? LogPosition.later(floor, record.position())
+        : record.position();
+  }
+
+  long floorLineage() {
+    return floorLineage;
+  }
+
+  LogPosition floor() {
+    return floor;
+  }
+
+  /** How far the other nodes with data of the record's lineage have got. */
+  List<LogPosition> positionsIn(ReplicationRecord record) {
+    return byMember.values().stream()
+        .map(Received::report)
+        .filter(it -> it.lineage() == record.lineage().number())
+        .map(ReplicationMessage.Report::secured)
+        .toList();
+  }
+
+  Optional<ServerCondition> conditionOf(NodeName member) {
+    return Optional.ofNullable(byMember.get(member)).map(it -> it.report().condition());
+  }
+
+  boolean reports(NodeName member, ServerCondition condition) {
+    return conditionOf(member).equals(Optional.of(condition));
+  }
+
+  boolean runsAsPrimary(NodeName member) {
+    return reports(member, ServerCondition.PRIMARY)
+        || reports(member, ServerCondition.PRIMARY_UNPROTECTED)
+        || reports(member, ServerCondition.COMMITS_WAITING);
+  }
+
+  SortedMap<NodeName, ReplicationMessage.Report> all() {
+    SortedMap<NodeName, ReplicationMessage.Report> reports = new TreeMap<>();
+    byMember.forEach((member, received) -> reports.put(member, received.report()));
+    return reports;
+  }
+}

@@ -1,0 +1,191 @@
+package heartbeat4j.protocol.replication;
+
+import heartbeat4j.protocol.model.Durations;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.Notice;
+import heartbeat4j.protocol.replication.model.DatabaseState;
+import heartbeat4j.protocol.replication.model.DatabaseState.Data;
+import heartbeat4j.protocol.replication.model.DriverOperation;
+import heartbeat4j.protocol.replication.model.ReplicationRecord;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * Keeps the local server a replica of the primary that the record names. While it does not stream,
+ * this repeats a cycle: point it at the primary and start it; compare its log with the primary's;
+ * rewind it if it has diverged. A former primary is stopped, and begins with the comparison.
+ */
+final class ReplicaKeeper {
+  /** The time that a replica gets to connect, and the shortest pause between two cycles. */
+  private static final Duration PAUSE = Duration.ofSeconds(1);
+
+  private static final int PAUSE_DOUBLINGS_MAX = 3;
+  private static final Duration POLL = Duration.ofMillis(200);
+
+  private final ReplicationContext context;
+  private final LocalServer server;
+  private Optional<LocalServer.Call> call = Optional.empty();
+  private Optional<DataReplacement> rewind = Optional.empty();
+  private String address = "";
+  private Moment resumeAt = Moment.LONG_AGO;
+  private int cycles;
+
+  /** Set by following the primary; cleared when the cycle ends. */
+  private boolean followed;
+
+  /** Set by a comparison that permits a former primary to follow; cleared like {@code followed}. */
+  private boolean mayFollow;
+
+  private String problem = "";
+
+  /** Whether {@link #problem} is one that only a copy repairs. */
+  private boolean needsCopy;
+
+  ReplicaKeeper(ReplicationContext context) {
+    this.context = context;
+    this.server = context.server();
+  }
+
+  void advance(Moment now, ReplicationRecord record) {
+    if (rewind.isPresent()) {
+      rewind.get().advance().ifPresent(outcome -> onRewindEnded(now, outcome));
+    }
+    if (rewind.isPresent() || server.isBusy()) {
+      return;
+    }
+    Optional<LocalServer.Call> ended = call;
+    call = Optional.empty();
+    ended.ifPresent(it -> onCallEnded(now, it, record));
+    if (!address.equals(record.address())) {
+      address = record.address();
+      reset();
+    }
+    server.current().ifPresent(observed -> decide(now, observed, record));
+  }
+
+  private void decide(Moment now, ServerInspection observed, ReplicationRecord record) {
+    DatabaseState state = observed.state();
+    NodeName self = context.self();
+    if (state.isRunningAsPrimary() && !observed.isForeignTo(record)) {
+      if (context.isDue(now, resumeAt)) {
+        String reason = observed.findObjection(self, record).orElse("");
+        context.log(Notice.Level.WARN, "stopping the local primary", reason);
+        run(new DriverOperation.Stop());
+      }
+    } else if (record.primary().equals(self)
+        || address.isEmpty()
+        || observed.findDefect(self, record).isPresent()) {
+      reset();
+    } else if (state.streaming() && state.upstream().equals(address)) {
+      reset();
+    } else if (context.isDue(now, resumeAt)) {
+      continueCycle(now, state, record);
+    } else if (cycles == 0) {
+      server.inspectEvery(POLL);
+    }
+  }
+
+  private void continueCycle(Moment now, DatabaseState state, ReplicationRecord record) {
+    boolean isSetUp = state.isRunning() && state.upstream().equals(address);
+    if (!followed && !isSetUp && (state.data() == Data.REPLICA || mayFollow)) {
+      followed = true;
+      if (!state.upstream().equals(address)) {
+        context.log(Notice.Level.INFO, "following " + record.primary(), "it is the primary");
+      }
+      run(new DriverOperation.Follow(address));
+    } else if (context.peers().runsAsPrimary(record.primary())) {
+      run(new DriverOperation.Compare(context.sourceOf(record)));
+    } else if (followed) {
+      endCycle(now);
+    }
+  }
+
+  private void onCallEnded(Moment now, LocalServer.Call ended, ReplicationRecord record) {
+    DriverOperation.Outcome outcome = ended.outcome().orElseThrow();
+    if (ended.operation() instanceof DriverOperation.Compare) {
+      onCompared(now, outcome, record);
+      return;
+    }
+    ended.failure().ifPresent(it -> setProblem(it, /* onlyCopyHelps= */ false));
+    if (ended.operation() instanceof DriverOperation.Follow || ended.failure().isPresent()) {
+      resumeAt = now.plus(PAUSE);
+    }
+  }
+
+  private void onCompared(Moment now, DriverOperation.Outcome outcome, ReplicationRecord record) {
+    boolean wasPrimary = server.latest().orElseThrow().state().data() == Data.PRIMARY;
+    if (outcome instanceof DriverOperation.Outcome.Done && wasPrimary && !mayFollow) {
+      mayFollow = true;
+    } else if (!(outcome instanceof DriverOperation.Outcome.Diverged)) {
+      needsCopy &= !(outcome instanceof DriverOperation.Outcome.Done);
+      recordFailure(outcome);
+      endCycle(now);
+    } else if (record.names(context.self()) || !context.settings().rewind()) {
+      String why = record.names(context.self()) ? "the record names it" : "ha.cf has rewind=no";
+      setProblem("it has changes that the primary lacks, and " + why, /* onlyCopyHelps= */ true);
+      endCycle(now);
+    } else {
+      context.log(
+          Notice.Level.INFO,
+          "rewinding the local data",
+          "it has unacknowledged changes that %s lacks".formatted(record.primary()));
+      rewind = Optional.of(new DataReplacement(context, DriverOperation.Rewind::new));
+      rewind.get().advance().ifPresent(it -> onRewindEnded(now, it));
+    }
+  }
+
+  private void onRewindEnded(Moment now, DriverOperation.Outcome outcome) {
+    rewind = Optional.empty();
+    if (outcome instanceof DriverOperation.Outcome.Done) {
+      reset();
+    } else {
+      recordFailure(outcome);
+      endCycle(now);
+    }
+  }
+
+  private void recordFailure(DriverOperation.Outcome outcome) {
+    LocalServer.describeFailure(outcome)
+        .ifPresent(it -> setProblem(it, outcome instanceof DriverOperation.Outcome.NeedsCopy));
+  }
+
+  private void setProblem(String reason, boolean onlyCopyHelps) {
+    if (needsCopy && !onlyCopyHelps) {
+      return;
+    }
+    if (!reason.equals(problem)) {
+      context.log(Notice.Level.WARN, "the local server is not yet a replica", reason);
+    }
+    problem = reason;
+    needsCopy = onlyCopyHelps;
+  }
+
+  private void endCycle(Moment now) {
+    followed = false;
+    mayFollow = false;
+    resumeAt = now.plus(Durations.multiply(PAUSE, 1L << Math.min(cycles++, PAUSE_DOUBLINGS_MAX)));
+  }
+
+  private void reset() {
+    followed = false;
+    mayFollow = false;
+    resumeAt = Moment.LONG_AGO;
+    cycles = 0;
+    problem = "";
+    needsCopy = false;
+  }
+
+  private void run(DriverOperation operation) {
+    call = Optional.of(server.run(operation));
+  }
+
+  /** Why the server does not stream, as far as that is known; may be empty. */
+  String problem() {
+    return problem;
+  }
+
+  boolean needsCopy() {
+    return needsCopy;
+  }
+}
