@@ -21,7 +21,7 @@ import picocli.CommandLine.Spec;
     subcommands = {CopyCommand.class, AcceptLossCommand.class},
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
-      " 0:a failover would lose no commit, or there is no replicated database",
+      " 0:no database needs attention",
       " 1:heartbeat is not running",
       " 2:invalid arguments",
       " 6:a database needs attention",

@@ -3,6 +3,7 @@ package heartbeat4j.daemon.control.status;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
@@ -13,7 +14,7 @@ public record WallTimeFormat(Clock clock) {
       DateTimeFormatter.ofPattern("HH:mm:ss", Locale.ROOT);
 
   public static WallTimeFormat local() {
-    return new WallTimeFormat(Clock.systemDefaultZone());
+    return new WallTimeFormat(Clock.system(ZoneId.systemDefault()));
   }
 
   public String format(long unixSeconds) {
