@@ -57,11 +57,12 @@ class TidyTest {
       // The output of other programs, and the errors of the system and of libraries.
       "AgentChecks ControlClient DirectorPrograms FenceAgentApi Firewall FirewallRules IpvsListing"
           + " Libc LinkFailures NftProcess ProbeRunner ResourceStatus ScriptRun SqlProbe StatusText"
+          + " ControlData DataRewind ServerControl WalDirectory"
           // The directives of configuration files.
           + " ClusterFiles KeepalivedImport ServerPoolReader"
           // Fixed markers in a file, a stream or a field, which writer and reader share.
           + " CreationCheck Heartbeat3Notes KeyRotation PeerVersion ProcessTransport ScriptText"
-          + " ResourceAdapters SecretValues StrayChecks"
+          + " PsqlSession ResourceAdapters SecretValues StrayChecks"
           // The wording of earlier versions.
           + " OlderDaemonStatus OlderNodeReplies";
 

@@ -14,6 +14,6 @@ public final class DatabaseDrivers {
    */
   public static DatabaseDriver open(String driver, String instance) {
     check(driver.equals("postgresql"), "unknown database driver \"%s\"", driver);
-    return new PostgresqlDriver(instance);
+    return new PostgresqlDriver(PostgresqlInstance.parse(instance));
   }
 }

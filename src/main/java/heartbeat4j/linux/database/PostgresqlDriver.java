@@ -1,27 +1,176 @@
 package heartbeat4j.linux.database;
 
+import heartbeat4j.linux.Libc;
+import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.replication.model.DatabaseState;
+import heartbeat4j.protocol.replication.model.DatabaseState.Data;
 import heartbeat4j.protocol.replication.model.DriverOperation;
+import heartbeat4j.protocol.replication.model.DriverOperation.Outcome;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.locks.ReentrantLock;
 
 /** Operates a PostgreSQL cluster in Debian's layout. */
 final class PostgresqlDriver implements DatabaseDriver {
-  private final String instance;
+  /** A longer checkpoint fails the operation, and continues in the server. */
+  private static final Duration CHECKPOINT_MAX = Duration.ofMinutes(10);
 
-  PostgresqlDriver(String instance) {
+  private final PostgresqlInstance instance;
+  private final ServerControl control = new ServerControl();
+  private final ServerMonitor monitor = new ServerMonitor();
+  private final ServerInspector inspector;
+
+  /** Runs all operations except checkpoints in the order of their calls. */
+  private final ReentrantLock order = new ReentrantLock(true);
+
+  /** A rewind or a copy. */
+  private interface Transfer {
+    Outcome run() throws IOException;
+  }
+
+  PostgresqlDriver(PostgresqlInstance instance) {
     this.instance = instance;
+    inspector = new ServerInspector(instance, control, monitor);
   }
 
   @Override
   public DatabaseState inspect(Cluster cluster) throws IOException {
-    throw new IOException("cannot inspect " + instance);
+    try {
+      return inspector.inspect(cluster);
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
+    }
   }
 
   @Override
-  public DriverOperation.Outcome run(DriverOperation operation, Cluster cluster) {
-    return new DriverOperation.Outcome.Failed("cannot operate " + instance);
+  public Outcome run(DriverOperation operation, Cluster cluster) {
+    if (operation instanceof DriverOperation.Checkpoint) {
+      return attempt(operation, cluster.self());
+    }
+    order.lock();
+    try {
+      return attempt(operation, cluster.self());
+    } finally {
+      order.unlock();
+    }
+  }
+
+  private Outcome attempt(DriverOperation operation, NodeName self) {
+    try {
+      Optional<PostgresqlCluster> cluster = PostgresqlCluster.load(instance);
+      if (cluster.isPresent()) {
+        return perform(operation, cluster.get(), self);
+      }
+      return operation instanceof DriverOperation.Stop && control.findLastSeen().isEmpty()
+          ? Outcome.DONE
+          : new Outcome.Failed(PostgresqlCluster.describeAbsence(instance));
+    } catch (IOException e) {
+      return new Outcome.Failed(ProgramErrors.describe(e));
+    } catch (UncheckedIOException e) {
+      return new Outcome.Failed(ProgramErrors.describe(e.getCause()));
+    }
+  }
+
+  private Outcome perform(DriverOperation operation, PostgresqlCluster cluster, NodeName self)
+      throws IOException {
+    switch (operation) {
+      case DriverOperation.Require require -> {
+        new ManagedSettings(cluster).require(require.requirement());
+        control.reload(cluster);
+      }
+      case DriverOperation.Start _ -> control.start(cluster);
+      case DriverOperation.Stop _ -> control.stop(cluster);
+      case DriverOperation.Promote _ -> promote(cluster);
+      case DriverOperation.Checkpoint _ -> control.checkpoint(cluster, CHECKPOINT_MAX);
+      case DriverOperation.Follow follow -> follow(cluster, follow.address(), self);
+      case DriverOperation.Compare compare -> {
+        return new DataRewind(cluster, control).compare(compare.source());
+      }
+      case DriverOperation.Rewind rewind -> {
+        return runAlone(
+            cluster, () -> new DataRewind(cluster, control).rewind(rewind.source(), self));
+      }
+      case DriverOperation.Copy copy -> {
+        return runAlone(cluster, () -> new DataCopy(cluster, control).copy(copy.source(), self));
+      }
+    }
+    return Outcome.DONE;
+  }
+
+  private void promote(PostgresqlCluster cluster) throws IOException {
+    ServerControl.requireUsable(cluster);
+    Postmaster postmaster =
+        control
+            .find(cluster)
+            .filter(Postmaster::ready)
+            .orElseThrow(() -> new IOException("the server does not accept connections"));
+    monitor.promote(cluster, postmaster);
+  }
+
+  private void follow(PostgresqlCluster cluster, String address, NodeName self) throws IOException {
+    boolean running = control.find(cluster).isPresent();
+    Data data = ServerControl.requireUsable(cluster);
+    if (running && data == Data.PRIMARY) {
+      throw new IOException("the server runs as a primary");
+    }
+    ManagedSettings settings = new ManagedSettings(cluster);
+    settings.follow(address, self);
+    if (data == Data.PRIMARY) {
+      cluster.write(cluster.standbySignal(), "", PostgresqlCluster.PRIVATE_MODE);
+    }
+    if (running && settings.raiseLimits(ControlData.require(cluster))) {
+      control.stop(cluster);
+    }
+    control.reload(cluster);
+    control.start(cluster);
+  }
+
+  /**
+   * The lock excludes a transfer of another live process, such as {@code ha replica init}. Any
+   * program that still runs without it is an orphan.
+   */
+  private static Outcome runAlone(PostgresqlCluster cluster, Transfer transfer) throws IOException {
+    Path file = cluster.instance().configDirectory().resolve("heartbeat.lock");
+    Outcome busy = new Outcome.Failed("another rewind or copy is running");
+    try (FileChannel lock =
+        FileChannel.open(
+            file, StandardOpenOption.CREATE, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS)) {
+      if (lock.tryLock() == null) {
+        return busy;
+      }
+      ClusterProcesses.killTransfers(cluster);
+      return transfer.run();
+    } catch (OverlappingFileLockException _) {
+      return busy;
+    }
   }
 
   @Override
-  public void close() {}
+  public void close() {
+    monitor.close();
+    Set<String> names = new HashSet<>(ClusterProcesses.TRANSFER_NAMES);
+    names.add("psql");
+    try {
+      Set<Long> own = new HashSet<>();
+      ProcessHandle.current().descendants().forEach(it -> own.add(it.pid()));
+      for (ClusterProcesses.Entry process :
+          ClusterProcesses.find(names, instance.configDirectory())) {
+        if (own.contains(process.pid())) {
+          process.signal(Libc.SIGKILL);
+        }
+      }
+      control.awaitUnitCleanup();
+    } catch (IOException | RuntimeException _) {
+      // The JDK throws the latter if it cannot open /proc. The next transfer kills any orphan.
+    }
+  }
 }

@@ -1,7 +1,12 @@
 package heartbeat4j.linux.database;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import heartbeat4j.linux.DurableFile;
+import heartbeat4j.linux.HelperProcess;
 import heartbeat4j.protocol.replication.model.DatabaseState;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.HexFormat;
@@ -16,7 +21,39 @@ import java.util.Optional;
 public final class PostgresqlSetup {
   public static final int VERSION_MIN = 15;
 
-  private final String instance;
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+  /** The start of the primary fails if its crash recovery takes longer. */
+  private static final Duration RECOVERY_MAX = Duration.ofMinutes(10);
+
+  /** The line of the password file without the password. */
+  private static final String PASSWORD_PREFIX = "*:*:*:" + ConnectionStrings.ROLE + ":";
+
+  /** The functions are those that pg_rewind calls; the sizes need pg_read_all_stats. */
+  private static final String CREATE_ROLE =
+      """
+      SET synchronous_commit = local;
+      SET password_encryption = 'scram-sha-256';
+      DO $$ BEGIN IF to_regrole('ROLE_NAME') IS NULL THEN CREATE ROLE ROLE_NAME; END IF; END $$;
+      ALTER ROLE ROLE_NAME LOGIN REPLICATION;
+      GRANT CONNECT ON DATABASE postgres TO ROLE_NAME;
+      GRANT pg_read_all_stats TO ROLE_NAME;
+      GRANT EXECUTE ON FUNCTION pg_ls_dir(text, boolean, boolean), pg_stat_file(text, boolean),
+        pg_read_binary_file(text), pg_read_binary_file(text, bigint, bigint, boolean) TO ROLE_NAME;
+      """
+          .replace("ROLE_NAME", ConnectionStrings.ROLE);
+
+  /** Only the rules may start the server, and they stop it without systemctl. */
+  private static final String UNIT_OVERRIDE =
+      """
+      [Service]
+      Restart=no
+      ExecStop=
+      ExecStop=-/usr/bin/pg_ctlcluster --skip-systemctl-redirect -m fast %i stop
+      """;
+
+  private final PostgresqlInstance instance;
+  private final ServerControl control = new ServerControl();
 
   /**
    * The state of the cluster on this host.
@@ -55,13 +92,13 @@ public final class PostgresqlSetup {
     }
   }
 
-  private PostgresqlSetup(String instance) {
+  PostgresqlSetup(PostgresqlInstance instance) {
     this.instance = instance;
   }
 
   /** The setup of an instance such as {@code 15/main}; this does no input or output. */
   public static PostgresqlSetup of(String instance) {
-    return new PostgresqlSetup(instance);
+    return new PostgresqlSetup(PostgresqlInstance.parse(instance));
   }
 
   /** Returns a random password for the replication role. */
@@ -73,12 +110,17 @@ public final class PostgresqlSetup {
 
   /** Changes nothing. */
   public Facts facts() throws IOException {
-    throw new IOException("cannot inspect " + instance);
+    Optional<PostgresqlCluster> cluster = PostgresqlCluster.load(instance);
+    return cluster.isPresent()
+        ? new SetupSurvey(cluster.get(), control).facts()
+        : SetupSurvey.withoutCluster(instance);
   }
 
   /** Returns the password that {@link #prepareHost} has stored, for a node that is added later. */
   public Optional<String> readPassword() throws IOException {
-    throw new IOException("cannot inspect " + instance);
+    return PostgresqlCluster.read(instance.passwordFile())
+        .filter(it -> it.startsWith(PASSWORD_PREFIX))
+        .map(it -> it.substring(PASSWORD_PREFIX.length()).strip());
   }
 
   /**
@@ -90,7 +132,44 @@ public final class PostgresqlSetup {
    */
   public void prepareHost(List<String> addresses, Duration timeout, String password)
       throws IOException {
-    throw new IOException("cannot prepare " + instance);
+    if (!password.matches("[!-~&&[^:\\\\]]+")) {
+      throw new IOException("the password must be printable ASCII without a colon or backslash");
+    }
+    PostgresqlCluster cluster = PostgresqlCluster.require(instance);
+    Path rulesFile =
+        cluster
+            .config()
+            .value("hba_file")
+            .map(Path::of)
+            .orElse(instance.configDirectory().resolve("pg_hba.conf"));
+    String rules =
+        PostgresqlCluster.read(rulesFile)
+            .orElseThrow(() -> new IOException(rulesFile + " does not exist"));
+    rules = AccessRules.withManagedBlock(rules, addresses);
+    ManagedSettings settings = new ManagedSettings(cluster);
+    PostgresqlConfig operators =
+        cluster.config().without(settings.directory().resolve(ManagedSettings.GENERAL));
+    settings.write(ManagedSettings.GENERAL, ReplicationDefaults.settings(operators, timeout));
+    cluster.write(rulesFile, rules, "rw-r-----");
+    cluster.write(
+        instance.passwordFile(), PASSWORD_PREFIX + password + "\n", PostgresqlCluster.PRIVATE_MODE);
+    disableAutomaticStarts(cluster);
+    control.reload(cluster);
+  }
+
+  private void disableAutomaticStarts(PostgresqlCluster cluster) throws IOException {
+    cluster.write(
+        instance.configDirectory().resolve("start.conf"),
+        ManagedSettings.HEADER + "manual\n",
+        PostgresqlCluster.PUBLIC_MODE);
+    if (instance.usesSystemd()) {
+      DurableFile.replace(
+          Path.of("/etc/systemd/system", instance.unit() + ".d", ManagedSettings.GENERAL),
+          (ManagedSettings.HEADER + UNIT_OVERRIDE).getBytes(US_ASCII));
+      // The command also reloads the units, and so applies start.conf.
+      ProgramErrors.outputOf(
+          "systemctl", HelperProcess.of("systemctl", "disable", instance.unit()).run(TIMEOUT));
+    }
   }
 
   /**
@@ -99,6 +178,42 @@ public final class PostgresqlSetup {
    * the server can be the source of a copy.
    */
   public void preparePrimary() throws IOException {
-    throw new IOException("cannot prepare " + instance);
+    PostgresqlCluster cluster = PostgresqlCluster.require(instance);
+    String password =
+        readPassword().orElseThrow(() -> new IOException(instance.passwordFile() + " is missing"));
+    if (ServerControl.requireUsable(cluster) != DatabaseState.Data.PRIMARY) {
+      throw new IOException("cluster " + instance + " is a replica");
+    }
+    startAndWait(cluster);
+    if (new SetupSurvey(cluster, control).needsRestart()) {
+      control.stop(cluster);
+      startAndWait(cluster);
+    }
+    // psql sends only the verifier. Without a terminal, it reads the password from its input.
+    List<String> command =
+        List.of(
+            "setsid",
+            "--wait",
+            instance.programDirectory().resolve("psql").toString(),
+            "-Xqw",
+            "-vON_ERROR_STOP=1",
+            "--dbname=" + control.localConnection(cluster),
+            "--command=" + CREATE_ROLE,
+            "--command=\\password " + ConnectionStrings.ROLE);
+    byte[] input = (password + "\n" + password + "\n").getBytes(US_ASCII);
+    ProgramErrors.outputOf("psql", cluster.asOwner(command).withInput(input).run(TIMEOUT));
+  }
+
+  private void startAndWait(PostgresqlCluster cluster) throws IOException {
+    control.start(cluster);
+    long start = System.nanoTime();
+    while (!control
+        .find(cluster)
+        .orElseThrow(() -> new IOException("the server has exited; see " + instance.logFile()))
+        .ready()) {
+      if (!ClusterProcesses.pause(start, RECOVERY_MAX)) {
+        throw new IOException("the server accepts no connections; see " + instance.logFile());
+      }
+    }
   }
 }

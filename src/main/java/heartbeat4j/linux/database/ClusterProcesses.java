@@ -1,0 +1,149 @@
+package heartbeat4j.linux.database;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import heartbeat4j.linux.Libc;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Finds and ends the processes of one cluster. They are recognised by their name and working
+ * directory, which also holds after their parent has died.
+ */
+final class ClusterProcesses {
+  static final int SIGHUP = 1;
+  static final int SIGINT = 2;
+  static final int SIGQUIT = 3;
+  static final int SIGCONT = 18;
+
+  static final Set<String> SERVER_NAMES = Set.of("postgres", "postmaster");
+  static final Set<String> TRANSFER_NAMES = Set.of("pg_rewind", "pg_basebackup");
+
+  private static final Duration AFTER_KILL_MAX = Duration.ofSeconds(10);
+  private static final Duration POLL = Duration.ofMillis(2);
+
+  private ClusterProcesses() {}
+
+  /**
+   * A live process; its start time tells it from a later one with the same pid.
+   *
+   * @param suspended a signal or a debugger has stopped it
+   */
+  record Entry(long pid, String name, long startTicks, boolean suspended) {
+    static Optional<Entry> of(long pid) throws IOException {
+      Path directory = Path.of("/proc/" + pid);
+      String stat;
+      try {
+        stat = Files.readString(directory.resolve("stat"), ISO_8859_1);
+      } catch (IOException e) {
+        if (PathStamp.exists(directory)) {
+          throw e;
+        }
+        return Optional.empty();
+      }
+      int nameEnd = stat.lastIndexOf(')');
+      String[] fields = stat.substring(nameEnd + 2).split(" ", 21);
+      if (fields[0].equals("Z") || fields[0].equals("X")) {
+        return Optional.empty();
+      }
+      String name = stat.substring(stat.indexOf('(') + 1, nameEnd);
+      boolean suspended = fields[0].equalsIgnoreCase("T");
+      return Optional.of(new Entry(pid, name, Long.parseLong(fields[19]), suspended));
+    }
+
+    boolean isAlive() throws IOException {
+      return of(pid).filter(it -> it.startTicks == startTicks).isPresent();
+    }
+
+    /** The answer is unknown without the capability CAP_SYS_PTRACE, as in some containers. */
+    boolean worksIn(Path directory, boolean ifUnknown) throws IOException {
+      try {
+        return Files.isSameFile(Path.of("/proc/" + pid + "/cwd"), directory);
+      } catch (NoSuchFileException _) {
+        return false;
+      } catch (AccessDeniedException _) {
+        return ifUnknown;
+      } catch (IOException e) {
+        if (isAlive()) {
+          throw e;
+        }
+        return false;
+      }
+    }
+
+    void signal(int signal) throws IOException {
+      if (isAlive()) {
+        Libc.signal(pid, signal);
+      }
+    }
+  }
+
+  static List<Entry> ofServer(PostgresqlCluster cluster) throws IOException {
+    return find(SERVER_NAMES, cluster.dataDirectory());
+  }
+
+  /** Kills every rewind and copy of the cluster, also that of a previous daemon. */
+  static void killTransfers(PostgresqlCluster cluster) throws IOException {
+    kill(find(TRANSFER_NAMES, cluster.instance().configDirectory()));
+  }
+
+  static List<Entry> find(Set<String> names, Path directory) throws IOException {
+    List<Entry> found = new ArrayList<>();
+    try (DirectoryStream<Path> all = Files.newDirectoryStream(Path.of("/proc"), "[0-9]*")) {
+      for (Path path : all) {
+        Optional<Entry> entry = Entry.of(Long.parseLong(String.valueOf(path.getFileName())));
+        if (entry.isPresent()
+            && names.contains(entry.get().name)
+            && entry.get().worksIn(directory, false)) {
+          found.add(entry.get());
+        }
+      }
+    }
+    return found;
+  }
+
+  static void kill(List<Entry> processes) throws IOException {
+    if (!signalAndWait(processes, Libc.SIGKILL, AFTER_KILL_MAX)) {
+      throw new IOException(
+          "a %s process survives SIGKILL; check its disk".formatted(processes.getFirst().name));
+    }
+  }
+
+  /** Returns whether all have ended within the limit. */
+  static boolean signalAndWait(List<Entry> processes, int signal, Duration limit)
+      throws IOException {
+    for (Entry process : processes) {
+      process.signal(signal);
+    }
+    long start = System.nanoTime();
+    for (Entry process : processes) {
+      while (process.isAlive()) {
+        if (!pause(start, limit)) {
+          return false;
+        }
+      }
+    }
+    return true;
+  }
+
+  /** Waits between two polls; returns false once the limit has passed since the start. */
+  static boolean pause(long startNanos, Duration limit) throws InterruptedIOException {
+    try {
+      Thread.sleep(POLL);
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("interrupted while waiting for PostgreSQL");
+    }
+    return System.nanoTime() - startNanos < limit.toNanos();
+  }
+}

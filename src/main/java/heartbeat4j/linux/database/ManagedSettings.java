@@ -1,0 +1,132 @@
+package heartbeat4j.linux.database;
+
+import static java.util.stream.Collectors.joining;
+
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.replication.model.Requirement;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Writes the driver's files in conf.d, whose names make the server read them last. */
+final class ManagedSettings {
+  static final String GENERAL = "zz-heartbeat.conf";
+  static final String SYNCHRONOUS = "zz-heartbeat-synchronous.conf";
+  static final String UPSTREAM = "zz-heartbeat-upstream.conf";
+  static final String LIMITS = "zz-heartbeat-limits.conf";
+
+  static final String HEADER = "# Managed by heartbeat; changes are overwritten.\n";
+
+  /** A setting of which a replica needs at least its primary's value. */
+  private record Limit(String name, String controlLabel, long defaultValue) {}
+
+  private static final List<Limit> REPLICA_LIMITS =
+      List.of(
+          new Limit("max_connections", "max_connections", 100),
+          new Limit("max_worker_processes", "max_worker_processes", 8),
+          new Limit("max_wal_senders", "max_wal_senders", 10),
+          new Limit("max_prepared_transactions", "max_prepared_xacts", 0),
+          new Limit("max_locks_per_transaction", "max_locks_per_xact", 64));
+
+  private final PostgresqlCluster cluster;
+
+  ManagedSettings(PostgresqlCluster cluster) {
+    this.cluster = cluster;
+  }
+
+  Path directory() {
+    return cluster.instance().configDirectory().resolve("conf.d");
+  }
+
+  void require(Requirement requirement) throws IOException {
+    write(SYNCHRONOUS, Map.of("synchronous_standby_names", ReplicaNames.format(requirement)));
+  }
+
+  /** A replica that is promoted by hand must acknowledge nothing, so it is blocked. */
+  void follow(String address, NodeName self) throws IOException {
+    String upstream = ConnectionStrings.upstream(cluster.instance(), address, self);
+    require(Requirement.BLOCKED);
+    Map<String, String> settings = new LinkedHashMap<>();
+    settings.put("primary_conninfo", upstream);
+    settings.put("primary_slot_name", "");
+    write(UPSTREAM, settings);
+  }
+
+  /**
+   * Sets each limit that is lower than the primary's value, as far as the control file knows it.
+   * Returns whether one has risen, which takes effect at the next start.
+   */
+  boolean raiseLimits(ControlData control) throws IOException {
+    PostgresqlConfig config = PostgresqlConfig.read(cluster.instance().configFile());
+    PostgresqlConfig operators = config.without(directory().resolve(LIMITS));
+    Map<String, String> settings = new LinkedHashMap<>();
+    boolean risen = false;
+    for (Limit limit : REPLICA_LIMITS) {
+      long needed = control.setting(limit.controlLabel);
+      if (needed > operators.number(limit.name, limit.defaultValue)) {
+        settings.put(limit.name, Long.toString(needed));
+      }
+      risen |= needed > config.number(limit.name, limit.defaultValue);
+    }
+    if (settings.isEmpty()) {
+      removeLimits();
+    } else {
+      write(LIMITS, settings);
+    }
+    return risen;
+  }
+
+  void removeLimits() throws IOException {
+    Files.deleteIfExists(directory().resolve(LIMITS));
+  }
+
+  /**
+   * Stores the settings, removes those of ALTER SYSTEM, and fails if another file overrides one.
+   */
+  void write(String fileName, Map<String, String> settings) throws IOException {
+    Path file = directory().resolve(fileName);
+    StringBuilder text = new StringBuilder(HEADER);
+    settings.forEach((name, value) -> text.append(PostgresqlConfig.formatLine(name, value)));
+    cluster.write(file, text.toString(), PostgresqlCluster.PUBLIC_MODE);
+    removeOverrides(settings.keySet());
+    PostgresqlConfig config = PostgresqlConfig.read(cluster.instance().configFile());
+    if (!config.includes(file)) {
+      throw new IOException(describeMissingInclude());
+    }
+    for (Map.Entry<String, String> setting : settings.entrySet()) {
+      Optional<PostgresqlConfig.Assignment> other =
+          config.find(setting.getKey()).filter(it -> !it.value().equals(setting.getValue()));
+      if (other.isPresent()) {
+        throw new IOException(
+            "%s in %s overrides %s; remove it there"
+                .formatted(setting.getKey(), other.get().file(), fileName));
+      }
+    }
+  }
+
+  String describeMissingInclude() {
+    return cluster.instance().configFile() + " lacks the line include_dir = 'conf.d'";
+  }
+
+  private void removeOverrides(Set<String> names) throws IOException {
+    Path file = cluster.dataDirectory().resolve(PostgresqlConfig.AUTO_FILE);
+    List<String> lines = PostgresqlCluster.read(file).orElse("").lines().toList();
+    List<String> kept =
+        lines.stream()
+            .filter(
+                line ->
+                    PostgresqlConfig.parseLine(line, file)
+                        .filter(it -> names.contains(it.name()))
+                        .isEmpty())
+            .toList();
+    if (kept.size() < lines.size()) {
+      String text = kept.stream().map(line -> line + "\n").collect(joining());
+      cluster.write(file, text, PostgresqlCluster.PRIVATE_MODE);
+    }
+  }
+}

@@ -1,0 +1,65 @@
+package heartbeat4j.linux.database;
+
+import static heartbeat4j.protocol.model.Invariants.check;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The places where Debian keeps the programs and the configuration of one PostgreSQL cluster.
+ *
+ * @param configRoot the directory with all clusters; Debian calls it PG_CLUSTER_CONF_ROOT
+ */
+record PostgresqlInstance(int version, String name, Path configRoot, Path programDirectory) {
+  private static final Path SYSTEM_ROOT = Path.of("/etc/postgresql");
+  private static final Pattern SYNTAX = Pattern.compile("([0-9]{1,4})/([^/\\s]+)");
+
+  /** Parses a name such as {@code 15/main}. */
+  static PostgresqlInstance parse(String text) {
+    Matcher matcher = SYNTAX.matcher(text);
+    check(matcher.matches(), "invalid PostgreSQL cluster \"%s\"", text);
+    int version = Integer.parseInt(matcher.group(1));
+    return new PostgresqlInstance(
+        version, matcher.group(2), SYSTEM_ROOT, Path.of("/usr/lib/postgresql/" + version + "/bin"));
+  }
+
+  boolean isInstalled() {
+    return Files.exists(programDirectory.resolve("postgres"));
+  }
+
+  Path configDirectory() {
+    return configRoot.resolve(version + "/" + name);
+  }
+
+  Path configFile() {
+    return configDirectory().resolve("postgresql.conf");
+  }
+
+  Path passwordFile() {
+    return configDirectory().resolve("heartbeat.pgpass");
+  }
+
+  /** The file to which pg_ctlcluster sends the server's output. */
+  Path logFile() {
+    Path link = configDirectory().resolve("log");
+    return Files.isSymbolicLink(link)
+        ? link
+        : Path.of("/var/log/postgresql/postgresql-" + version + "-" + name + ".log");
+  }
+
+  /** As in pg_ctlcluster, only the system's clusters have a unit. */
+  boolean usesSystemd() {
+    return configRoot.equals(SYSTEM_ROOT) && Files.isDirectory(Path.of("/run/systemd/system"));
+  }
+
+  String unit() {
+    return "postgresql@" + version + "-" + name + ".service";
+  }
+
+  @Override
+  public String toString() {
+    return version + "/" + name;
+  }
+}

@@ -1,0 +1,56 @@
+package heartbeat4j.linux.database;
+
+import heartbeat4j.linux.DurableFile;
+import heartbeat4j.linux.HelperProcess;
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.NoSuchFileException;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** Turns the output of PostgreSQL's programs, and other failures, into one clause. */
+final class ProgramErrors {
+  private static final Pattern SEVERITY = Pattern.compile("(?:PANIC|FATAL|ERROR|[Ee]rror): +");
+
+  /** Longer reasons are cut off. */
+  private static final int LENGTH_MAX = 300;
+
+  private ProgramErrors() {}
+
+  /** Returns the output of a program that has succeeded, and throws for any other. */
+  static String outputOf(String program, HelperProcess.Result result) throws IOException {
+    if (!result.succeeded()) {
+      throw new IOException(describe(program, result));
+    }
+    return result.output();
+  }
+
+  static String describe(String program, HelperProcess.Result result) {
+    return describe(program, result.errors().lines().toList(), "exit code " + result.exitCode());
+  }
+
+  static String describe(String program, List<String> lines, String fallback) {
+    return program
+        + " failed: "
+        + firstError(lines)
+            .or(() -> lines.reversed().stream().filter(it -> !it.isBlank()).findFirst())
+            .orElse(fallback);
+  }
+
+  static Optional<String> firstError(List<String> lines) {
+    return lines.stream()
+        .map(line -> SEVERITY.split(line, 2))
+        .filter(parts -> parts.length == 2)
+        .map(parts -> parts[1].substring(0, Math.min(parts[1].length(), LENGTH_MAX)).strip())
+        .findFirst();
+  }
+
+  static String describe(IOException failure) {
+    return switch (failure) {
+      case NoSuchFileException missing -> missing.getFile() + " does not exist";
+      case FileSystemException file -> file.getFile() + ": " + DurableFile.describeCause(file);
+      default -> String.valueOf(failure.getMessage());
+    };
+  }
+}

@@ -1,0 +1,255 @@
+package heartbeat4j.linux.database;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import heartbeat4j.linux.HelperProcess;
+import heartbeat4j.protocol.replication.model.DatabaseState.Data;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Starts, reloads and stops the server. It signals and watches the process itself, because
+ * pg_ctlcluster takes two seconds for a start, and pg_ctl polls only ten times a second.
+ */
+final class ServerControl {
+  /** A start fails if no server has appeared by then. */
+  private static final Duration LAUNCH_MAX = Duration.ofSeconds(30);
+
+  /** A server that is still recovering after this time counts as started. */
+  private static final Duration EARLY_FAILURE_MAX = Duration.ofSeconds(3);
+
+  /** The steps of a stop; each gives way to the next at its limit, within script_timeout. */
+  private static final Duration CHECKPOINT_BEFORE_STOP_MAX = Duration.ofSeconds(30);
+
+  private static final Duration FAST_SHUTDOWN_MAX = Duration.ofSeconds(60);
+  private static final Duration IMMEDIATE_SHUTDOWN_MAX = Duration.ofSeconds(10);
+  private static final Duration LEFTOVER_EXIT_MAX = Duration.ofMillis(200);
+
+  private static final Duration UNIT_CLEANUP_MAX = Duration.ofSeconds(10);
+
+  /** Further output of a failed start is not searched for the reason. */
+  private static final int LOG_BYTES_MAX = 1 << 16;
+
+  /** The server that was last seen, so that it is still found if its directory is replaced. */
+  private volatile Optional<Postmaster> lastSeen = Optional.empty();
+
+  /** The systemctl commands that follow a stop; the next start waits for them. */
+  private volatile Optional<Process> unitCleanup = Optional.empty();
+
+  Optional<Postmaster> find(PostgresqlCluster cluster) throws IOException {
+    Optional<Postmaster> found = Postmaster.find(cluster);
+    if (found.isPresent()) {
+      lastSeen = found;
+      return found;
+    }
+    return findLastSeen();
+  }
+
+  Optional<Postmaster> findLastSeen() throws IOException {
+    Optional<Postmaster> last = lastSeen;
+    return last.isPresent() && last.get().process().isAlive()
+        ? last.map(it -> new Postmaster(it.process(), it.port(), it.socketDirectory(), false))
+        : Optional.empty();
+  }
+
+  void reload(PostgresqlCluster cluster) throws IOException {
+    Optional<Postmaster> postmaster = find(cluster);
+    if (postmaster.isPresent()) {
+      postmaster.get().process().signal(ClusterProcesses.SIGHUP);
+    }
+  }
+
+  void start(PostgresqlCluster cluster) throws IOException {
+    if (find(cluster).isPresent()) {
+      return;
+    }
+    if (requireUsable(cluster) == Data.REPLICA) {
+      new ManagedSettings(cluster).raiseLimits(ControlData.require(cluster));
+    } else {
+      new ManagedSettings(cluster).removeLimits();
+    }
+    removeLeftovers(cluster);
+    awaitUnitCleanup();
+    PostgresqlInstance instance = cluster.instance();
+    long logStart = Files.exists(instance.logFile()) ? Files.size(instance.logFile()) : 0;
+    Process launcher = launcher(instance).withErrorsInOutput().start();
+    try {
+      launcher.getOutputStream().close();
+      if (!awaitStart(cluster, launcher)) {
+        String reason = describeFailedStart(instance.logFile(), logStart, launcher);
+        cleanUpUnit(instance);
+        throw new IOException("PostgreSQL did not start: " + reason);
+      }
+    } finally {
+      // The server has a session of its own, and a job of systemd continues without its client.
+      HelperProcess.kill(launcher);
+    }
+  }
+
+  static Data requireUsable(PostgresqlCluster cluster) throws IOException {
+    Data data = cluster.data();
+    return switch (data) {
+      case NONE -> throw new IOException(cluster.dataDirectory() + " holds no data");
+      case DAMAGED -> throw new IOException(cluster.dataDirectory() + " is damaged");
+      case PRIMARY, REPLICA -> data;
+    };
+  }
+
+  /** Unlike "start", "restart" also works while systemd takes the unit for active. */
+  private static HelperProcess launcher(PostgresqlInstance instance) {
+    if (instance.usesSystemd()) {
+      return HelperProcess.of("systemctl", "restart", instance.unit());
+    }
+    return HelperProcess.of(
+            "pg_ctlcluster",
+            "--skip-systemctl-redirect",
+            "--bindir=" + instance.programDirectory(),
+            instance.toString(),
+            "start")
+        .withEnvironment(
+            Map.of("PG_CLUSTER_CONF_ROOT", instance.configRoot().toString(), "LC_ALL", "C"));
+  }
+
+  private boolean awaitStart(PostgresqlCluster cluster, Process launcher) throws IOException {
+    long start = System.nanoTime();
+    do {
+      boolean launching = launcher.isAlive();
+      Optional<Postmaster> postmaster = find(cluster);
+      if (postmaster.isEmpty() && !launching) {
+        return false;
+      }
+      boolean late = System.nanoTime() - start > EARLY_FAILURE_MAX.toNanos();
+      if (postmaster.filter(it -> it.ready() || late).isPresent()) {
+        return true;
+      }
+    } while (ClusterProcesses.pause(start, LAUNCH_MAX));
+    return false;
+  }
+
+  private static String describeFailedStart(Path log, long logStart, Process launcher)
+      throws IOException {
+    List<String> logLines = List.of();
+    if (Files.exists(log) && Files.size(log) > logStart) {
+      try (InputStream input = Files.newInputStream(log)) {
+        input.skipNBytes(logStart);
+        logLines = new String(input.readNBytes(LOG_BYTES_MAX), UTF_8).lines().toList();
+      }
+    }
+    InputStream output = launcher.getInputStream();
+    List<String> lines = new String(output.readNBytes(output.available()), UTF_8).lines().toList();
+    // A client that connects during the start is refused with a FATAL line as well.
+    return ProgramErrors.firstError(
+            logLines.stream().filter(it -> !it.contains("the database system is")).toList())
+        .or(() -> ProgramErrors.firstError(lines))
+        .or(() -> lines.stream().findFirst())
+        .orElse("see " + log);
+  }
+
+  /** Afterwards no process uses the data, and no stale lock file can prevent a start. */
+  void removeLeftovers(PostgresqlCluster cluster) throws IOException {
+    if (find(cluster).isPresent()) {
+      throw new IOException("the server is running");
+    }
+    endLeftovers(cluster);
+    Files.deleteIfExists(Postmaster.pidFile(cluster));
+    String directories =
+        cluster.config().value("unix_socket_directories").orElse("/var/run/postgresql");
+    for (String directory : directories.split(",", -1)) {
+      Path lock = Path.of(directory.strip(), ".s.PGSQL." + cluster.port() + ".lock");
+      if (lock.isAbsolute() && isOwnLock(lock, cluster)) {
+        Files.deleteIfExists(lock);
+      }
+    }
+  }
+
+  /** The second line of a socket's lock file names the data directory. */
+  private static boolean isOwnLock(Path lock, PostgresqlCluster cluster) throws IOException {
+    Optional<String> directory =
+        PostgresqlCluster.read(lock).orElse("").lines().skip(1).findFirst();
+    return directory.isPresent() && directory.equals(cluster.config().value("data_directory"));
+  }
+
+  private static void endLeftovers(PostgresqlCluster cluster) throws IOException {
+    List<ClusterProcesses.Entry> leftovers = ClusterProcesses.ofServer(cluster);
+    while (!leftovers.isEmpty()) {
+      if (!ClusterProcesses.signalAndWait(leftovers, ClusterProcesses.SIGQUIT, LEFTOVER_EXIT_MAX)) {
+        ClusterProcesses.kill(leftovers);
+      }
+      leftovers = ClusterProcesses.ofServer(cluster);
+    }
+  }
+
+  void stop(PostgresqlCluster cluster) throws IOException {
+    Optional<Postmaster> postmaster = find(cluster);
+    if (postmaster.isPresent()) {
+      shutDown(cluster, postmaster.get());
+    }
+    endLeftovers(cluster);
+    cleanUpUnit(cluster.instance());
+  }
+
+  private void shutDown(PostgresqlCluster cluster, Postmaster postmaster) throws IOException {
+    if (postmaster.ready() && !postmaster.process().suspended()) {
+      try {
+        checkpoint(cluster, CHECKPOINT_BEFORE_STOP_MAX);
+      } catch (IOException _) {
+        // It only shortens the checkpoint of the shutdown, during which no client is served.
+      }
+    }
+    List<ClusterProcesses.Entry> main = List.of(postmaster.process());
+    postmaster.process().signal(ClusterProcesses.SIGINT);
+    for (ClusterProcesses.Entry process : ClusterProcesses.ofServer(cluster)) {
+      if (process.suspended()) {
+        process.signal(ClusterProcesses.SIGCONT);
+      }
+    }
+    if (!ClusterProcesses.signalAndWait(main, ClusterProcesses.SIGCONT, FAST_SHUTDOWN_MAX)
+        && !ClusterProcesses.signalAndWait(
+            main, ClusterProcesses.SIGQUIT, IMMEDIATE_SHUTDOWN_MAX)) {
+      ClusterProcesses.kill(main);
+    }
+  }
+
+  /** It has a session of its own, so that inspections continue. */
+  void checkpoint(PostgresqlCluster cluster, Duration timeout) throws IOException {
+    PsqlSession.runOnce(cluster, localConnection(cluster), "CHECKPOINT", timeout);
+  }
+
+  String localConnection(PostgresqlCluster cluster) throws IOException {
+    Postmaster postmaster =
+        find(cluster).orElseThrow(() -> new IOException("the server is not running"));
+    return ConnectionStrings.local(postmaster) + " connect_timeout=2";
+  }
+
+  /** Leaves the unit inactive, not failed. It runs in the background, to delay no switchover. */
+  private void cleanUpUnit(PostgresqlInstance instance) {
+    if (!instance.usesSystemd() || unitCleanup.filter(Process::isAlive).isPresent()) {
+      return;
+    }
+    String script = "systemctl stop \"$1\"; systemctl reset-failed \"$1\"";
+    try {
+      unitCleanup =
+          Optional.of(
+              HelperProcess.of("/bin/sh", "-c", script, "sh", instance.unit())
+                  .withoutOutput()
+                  .start(UNIT_CLEANUP_MAX));
+    } catch (IOException _) {
+      // The server has stopped, and a failed unit does not prevent the next start.
+    }
+  }
+
+  void awaitUnitCleanup() throws IOException {
+    long start = System.nanoTime();
+    while (unitCleanup.filter(Process::isAlive).isPresent()) {
+      if (!ClusterProcesses.pause(start, UNIT_CLEANUP_MAX)) {
+        return;
+      }
+    }
+  }
+}

@@ -1,0 +1,163 @@
+package heartbeat4j.linux.database;
+
+import heartbeat4j.linux.HelperProcess;
+import heartbeat4j.protocol.replication.model.DatabaseState.Data;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Collects the {@link PostgresqlSetup.Facts} of a cluster, without changing anything. */
+final class SetupSurvey {
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
+
+  private static final String RESTART_QUERY =
+      """
+      SELECT current_setting('listen_addresses'),
+        current_setting('wal_level') = 'minimal'
+        OR current_setting('max_wal_senders')::int < %d
+        OR NOT (current_setting('wal_log_hints')::bool OR current_setting('data_checksums')::bool)
+      """
+          .formatted(ReplicationDefaults.SENDERS_MIN);
+
+  private final PostgresqlCluster cluster;
+  private final PostgresqlConfig config;
+  private final ServerControl control;
+  private final ManagedSettings settings;
+
+  SetupSurvey(PostgresqlCluster cluster, ServerControl control) {
+    this.cluster = cluster;
+    this.control = control;
+    config = cluster.config();
+    settings = new ManagedSettings(cluster);
+  }
+
+  static PostgresqlSetup.Facts withoutCluster(PostgresqlInstance instance) {
+    return new PostgresqlSetup.Facts(
+        instance.isInstalled(),
+        false,
+        instance.version(),
+        false,
+        Data.NONE,
+        "",
+        "",
+        0,
+        0,
+        0,
+        false,
+        false,
+        false,
+        List.of(),
+        List.of());
+  }
+
+  PostgresqlSetup.Facts facts() throws IOException {
+    Optional<Postmaster> postmaster = control.find(cluster);
+    boolean prepared = PathStamp.exists(cluster.instance().passwordFile());
+    boolean supported = cluster.instance().version() >= PostgresqlSetup.VERSION_MIN;
+    String archiveMode = config.value("archive_mode").orElse("off");
+    return new PostgresqlSetup.Facts(
+        true,
+        true,
+        cluster.instance().version(),
+        postmaster.isPresent(),
+        cluster.data(),
+        cluster.systemId(),
+        cluster.dataDirectory().toString(),
+        dataBytes(),
+        freeBytes(),
+        postmaster.map(Postmaster::port).orElse(cluster.port()),
+        supported && postmaster.filter(Postmaster::ready).isPresent() && needsRestart(),
+        config.value("archive_mode").isPresent()
+            && !config.isOff("archive_mode")
+            && !archiveMode.equalsIgnoreCase("always"),
+        prepared,
+        findConflicts(prepared),
+        findObstacles());
+  }
+
+  boolean needsRestart() throws IOException {
+    List<String> row =
+        PsqlSession.runOnce(cluster, control.localConnection(cluster), RESTART_QUERY, TIMEOUT)
+            .getFirst();
+    return ReplicationDefaults.isOnlyLoopback(row.get(0)) || row.get(1).equals("t");
+  }
+
+  /** The exit code is ignored, because du fails for a file that the server removes meanwhile. */
+  private long dataBytes() throws IOException {
+    String output =
+        HelperProcess.of("du", "-sb", "--exclude=pg_wal", cluster.dataDirectory().toString())
+            .run(TIMEOUT)
+            .output();
+    return output.isEmpty() ? 0 : Long.parseLong(output.split("\t", 2)[0]);
+  }
+
+  private long freeBytes() throws IOException {
+    Path directory = cluster.parentDirectory();
+    while (!PathStamp.exists(directory)) {
+      directory = directory.resolve("..").normalize();
+    }
+    return Files.getFileStore(directory).getUsableSpace();
+  }
+
+  private List<String> findConflicts(boolean prepared) throws IOException {
+    List<String> conflicts = new ArrayList<>();
+    PostgresqlConfig operators =
+        config
+            .without(settings.directory().resolve(ManagedSettings.SYNCHRONOUS))
+            .without(settings.directory().resolve(ManagedSettings.UPSTREAM));
+    for (String name : List.of("synchronous_standby_names", "primary_conninfo")) {
+      operators
+          .find(name)
+          .filter(it -> !it.value().isEmpty())
+          .ifPresent(it -> conflicts.add(name + " is set in " + it.file()));
+    }
+    if (!prepared && cluster.data() == Data.REPLICA) {
+      conflicts.add("the server is already a replica");
+    }
+    if (PathStamp.exists(cluster.dataDirectory().resolve("patroni.dynamic.json"))) {
+      conflicts.add("Patroni manages " + cluster.dataDirectory());
+    }
+    for (String manager : List.of("repmgr", "pgautofailover")) {
+      if (config.value("shared_preload_libraries").orElse("").contains(manager)) {
+        conflicts.add("shared_preload_libraries loads " + manager);
+      }
+    }
+    return conflicts;
+  }
+
+  private List<String> findObstacles() throws IOException {
+    List<String> obstacles = new ArrayList<>();
+    DataCopy.findObstacle(cluster).ifPresent(obstacles::add);
+    if (hasTablespaces()) {
+      obstacles.add("the cluster has tablespaces, which cannot be copied");
+    }
+    if (!config.includes(settings.directory())) {
+      obstacles.add(settings.describeMissingInclude());
+    }
+    for (String name : List.of("fsync", "full_page_writes", "synchronous_commit")) {
+      config
+          .find(name)
+          .filter(it -> config.isOff(name) || it.value().matches("(?i)local|remote_write"))
+          .ifPresent(it -> obstacles.add(name + " is " + it.value() + " in " + it.file()));
+    }
+    if (cluster.instance().usesSystemd() && cluster.instance().name().contains("-")) {
+      obstacles.add("Debian's systemd unit cannot start a cluster with a dash in its name");
+    }
+    return obstacles;
+  }
+
+  private boolean hasTablespaces() throws IOException {
+    Path directory = cluster.dataDirectory().resolve("pg_tblspc");
+    if (!PathStamp.exists(directory)) {
+      return false;
+    }
+    try (Stream<Path> links = Files.list(directory)) {
+      return links.findAny().isPresent();
+    }
+  }
+}

@@ -1,0 +1,106 @@
+package heartbeat4j.linux.database;
+
+import heartbeat4j.protocol.replication.model.DriverOperation;
+import heartbeat4j.protocol.replication.model.DriverOperation.Outcome;
+import heartbeat4j.protocol.replication.model.LogPosition;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The primary from which a comparison, rewind or copy reads, as it has described itself.
+ *
+ * @param checkpointTimeline the timeline in its control file, which lags after a promotion
+ * @param oldestOffset the start of the oldest log segment that it still has
+ */
+record SourceServer(
+    String address,
+    String systemId,
+    LogPosition flushed,
+    long checkpointTimeline,
+    long oldestOffset,
+    TimelineHistory history) {
+  private static final Duration TIMEOUT = Duration.ofSeconds(15);
+
+  /** It returns no row on a replica. The lines of the history file follow that row. */
+  private static final String QUERY =
+      """
+      SELECT (pg_control_system()).system_identifier, timeline, pg_current_wal_flush_lsn(),
+        (pg_control_checkpoint()).timeline_id, (pg_control_init()).bytes_per_wal_segment,
+        (SELECT min(substr(name, 9) COLLATE "C") FROM pg_ls_dir('pg_wal', true, false) name
+          WHERE name ~ '^[0-9A-F]{24}$'),
+        E'\\n' || encode(pg_read_binary_file('pg_wal/' || timeline || '.history', 0, 1000000, true),
+          'escape')
+      FROM (SELECT left(pg_walfile_name(pg_current_wal_flush_lsn()), 8) AS timeline
+        WHERE NOT pg_is_in_recovery()) present
+      """;
+
+  /** Fails unless the server is a primary with the identifier, and has reached the position. */
+  static SourceServer verify(PostgresqlCluster cluster, DriverOperation.Source source)
+      throws IOException {
+    List<List<String>> rows = query(cluster, source.address(), QUERY);
+    if (rows.isEmpty()) {
+      throw new IOException("the server at " + source.address() + " is not a primary");
+    }
+    SourceServer server = parse(source.address(), rows);
+    if (!server.systemId.equals(source.systemId())) {
+      throw new IOException(
+          "the server at %s has the system identifier %s instead of %s"
+              .formatted(source.address(), server.systemId, source.systemId()));
+    }
+    if (!server.flushed.hasReached(source.position())) {
+      throw new IOException(
+          "the server at %s is at %s, before %s"
+              .formatted(source.address(), server.flushed, source.position()));
+    }
+    return server;
+  }
+
+  static List<List<String>> query(PostgresqlCluster cluster, String address, String sql)
+      throws IOException {
+    return PsqlSession.runOnce(
+        cluster, ConnectionStrings.source(cluster.instance(), address), sql, TIMEOUT);
+  }
+
+  private static SourceServer parse(String address, List<List<String>> rows) {
+    List<String> row = rows.getFirst();
+    List<String> history = rows.stream().skip(1).map(it -> String.join("\t", it)).toList();
+    return new SourceServer(
+        address,
+        Long.toUnsignedString(Long.parseLong(row.get(0))),
+        new LogPosition(Long.parseLong(row.get(1), 16), WalDirectory.parseOffset(row.get(2))),
+        Long.parseLong(row.get(3)),
+        WalDirectory.startOf(row.get(1) + row.get(5), Long.parseLong(row.get(4))),
+        TimelineHistory.parse(String.join("\n", history)));
+  }
+
+  /**
+   * Decides whether a log of the same system can follow this server.
+   *
+   * @param end read before this server's state
+   * @param ancestors the history of that position's timeline
+   * @param ownRecords the local server has last written that timeline itself, as a primary
+   */
+  Outcome compare(LogPosition end, TimelineHistory ancestors, boolean ownRecords) {
+    boolean sameTimeline = end.timeline() == flushed.timeline();
+    Optional<Long> fork = history.endOf(end.timeline());
+    if (!sameTimeline && fork.isEmpty()) {
+      return new Outcome.Diverged();
+    }
+    // pg_rewind compares only the numbers of the timelines, and would do nothing here.
+    if (!ancestors.equals(history.before(end.timeline()))
+        || (sameTimeline && (ownRecords || !flushed.hasReached(end)))) {
+      return new Outcome.NeedsCopy(
+          "this node and %s have written timeline %d independently"
+              .formatted(address, end.timeline()));
+    }
+    long common = Math.min(end.offset(), fork.orElse(end.offset()));
+    if (common < oldestOffset) {
+      return new Outcome.NeedsCopy(
+          "%s no longer has the log from %s on; a larger wal_keep_size keeps more"
+              .formatted(address, WalDirectory.formatOffset(common)));
+    }
+    return common < end.offset() ? new Outcome.Diverged() : Outcome.DONE;
+  }
+}

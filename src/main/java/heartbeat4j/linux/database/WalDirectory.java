@@ -1,0 +1,185 @@
+package heartbeat4j.linux.database;
+
+import heartbeat4j.linux.HelperProcess;
+import heartbeat4j.protocol.replication.model.LogPosition;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Finds the end of the write-ahead log in a cluster's pg_wal. */
+final class WalDirectory {
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  private static final Pattern SEGMENT_NAME = Pattern.compile("[0-9A-F]{24}");
+  private static final Pattern RANGE = Pattern.compile("WAL statistics between \\S+ and (\\S+):");
+
+  private static final int PAGE_BYTES = 8192;
+  private static final int PAGE_HEADER_BYTES = 24;
+  private static final int SEGMENT_HEADER_BYTES = 40;
+
+  private final PostgresqlCluster cluster;
+
+  /**
+   * A file whose first page has the address that its name implies. A recycled or preallocated file
+   * does not.
+   *
+   * @param pageTimeline the timeline on which its first page was written
+   */
+  private record Segment(Path file, long timeline, long pageTimeline, long start, long end) {}
+
+  WalDirectory(PostgresqlCluster cluster) {
+    this.cluster = cluster;
+  }
+
+  /**
+   * Returns the end of the last complete record, on the newest timeline that has one, and flushes
+   * it: a killed server may have left it in the page cache.
+   */
+  Optional<LogPosition> findEnd() throws IOException {
+    TreeMap<Long, List<Segment>> timelines = listSegments();
+    for (long timeline : timelines.descendingKeySet()) {
+      long begin = history(timeline).begin();
+      // A promotion recycles the parent's files beyond the fork, possibly under the same number.
+      List<Segment> segments =
+          timelines.get(timeline).stream()
+              .filter(it -> it.end > begin && (it.start < begin || it.pageTimeline == timeline))
+              .toList();
+      Optional<Long> end = findEnd(segments, begin);
+      if (end.isPresent()) {
+        return Optional.of(new LogPosition(timeline, end.get()));
+      }
+    }
+    return Optional.empty();
+  }
+
+  TimelineHistory history(long timeline) throws IOException {
+    Path file = cluster.walDirectory().resolve(TimelineHistory.fileName(timeline));
+    return TimelineHistory.parse(PostgresqlCluster.read(file).orElse(""));
+  }
+
+  private TreeMap<Long, List<Segment>> listSegments() throws IOException {
+    TreeMap<Long, List<Segment>> timelines = new TreeMap<>();
+    if (!PathStamp.exists(cluster.walDirectory())) {
+      return timelines;
+    }
+    try (Stream<Path> files = Files.list(cluster.walDirectory())) {
+      for (Path file : files.sorted().toList()) {
+        readHeader(file)
+            .ifPresent(
+                it -> timelines.computeIfAbsent(it.timeline, _ -> new ArrayList<>()).add(it));
+      }
+    }
+    return timelines;
+  }
+
+  private static Optional<Segment> readHeader(Path file) throws IOException {
+    String name = String.valueOf(file.getFileName());
+    if (!SEGMENT_NAME.matcher(name).matches()) {
+      return Optional.empty();
+    }
+    ByteBuffer header;
+    try (InputStream input = Files.newInputStream(file)) {
+      header = ByteBuffer.wrap(input.readNBytes(SEGMENT_HEADER_BYTES));
+    } catch (NoSuchFileException _) {
+      // A running server has recycled it.
+      return Optional.empty();
+    }
+    if (header.order(ByteOrder.nativeOrder()).remaining() < SEGMENT_HEADER_BYTES) {
+      return Optional.empty();
+    }
+    // The fields xlp_tli, xlp_pageaddr and xlp_seg_size of XLogLongPageHeaderData.
+    long pageTimeline = Integer.toUnsignedLong(header.getInt(4));
+    long address = header.getLong(8);
+    long size = header.getInt(32);
+    if (size <= 0 || address != startOf(name, size)) {
+      return Optional.empty();
+    }
+    long timeline = Long.parseLong(name, 0, 8, 16);
+    return Optional.of(new Segment(file, timeline, pageTimeline, address, address + size));
+  }
+
+  /** Reads backwards in doubling steps, because one record can span many segments. */
+  private Optional<Long> findEnd(List<Segment> segments, long begin) throws IOException {
+    if (segments.isEmpty()) {
+      return Optional.empty();
+    }
+    int last = segments.size() - 1;
+    int afterGap = last;
+    while (afterGap > 0 && segments.get(afterGap - 1).end == segments.get(afterGap).start) {
+      afterGap--;
+    }
+    int first = last + 1;
+    for (int step = 1; first > afterGap; step *= 2) {
+      first = Math.max(afterGap, first - step);
+      Optional<Long> end = readRecords(segments.get(first), segments.get(last), begin);
+      if (end.isPresent()) {
+        // The server has flushed every earlier segment when it left it.
+        PostgresqlCluster.sync(segments.get(last).file);
+        return end;
+      }
+    }
+    return findEnd(segments.subList(0, afterGap), begin);
+  }
+
+  /**
+   * Without the name of the first file, pg_waldump could take the segment size from a preallocated
+   * one; without that of the last, it would wait five seconds for a missing one. It fails at the
+   * end of the log, after it has printed the statistics.
+   */
+  private Optional<Long> readRecords(Segment first, Segment last, long begin) throws IOException {
+    String start = "--start=" + formatOffset(Math.max(first.start, begin));
+    HelperProcess.Result result =
+        cluster
+            .program("pg_waldump", "--stats", start, first.file.toString(), last.file.toString())
+            .run(TIMEOUT);
+    Matcher range = RANGE.matcher(result.output());
+    if (range.find()) {
+      return Optional.of(parseOffset(range.group(1)));
+    }
+    if (result.succeeded() || result.errors().contains("could not find a valid record")) {
+      return Optional.empty();
+    }
+    throw new IOException(ProgramErrors.describe("pg_waldump", result));
+  }
+
+  /** The offset of the first byte of the segment with this file name. */
+  static long startOf(String name, long segmentBytes) {
+    return (Long.parseLong(name, 8, 16, 16) << 32)
+        + Long.parseLong(name, 16, 24, 16) * segmentBytes;
+  }
+
+  /**
+   * Converts the start of a record to the end of its predecessor. They differ if a page header lies
+   * between them.
+   */
+  static long endOfPreviousRecord(long start, long segmentBytes) {
+    if (start % segmentBytes == SEGMENT_HEADER_BYTES) {
+      return start - SEGMENT_HEADER_BYTES;
+    }
+    return start % PAGE_BYTES == PAGE_HEADER_BYTES ? start - PAGE_HEADER_BYTES : start;
+  }
+
+  /** Parses an LSN such as {@code 1/6B374D8}; the empty text of a null value is 0. */
+  static long parseOffset(String text) {
+    int slash = text.indexOf('/');
+    return text.isEmpty()
+        ? 0
+        : (Long.parseLong(text, 0, slash, 16) << 32)
+            | Long.parseLong(text, slash + 1, text.length(), 16);
+  }
+
+  static String formatOffset(long offset) {
+    return "%X/%X".formatted(offset >>> 32, offset & 0xFFFF_FFFFL);
+  }
+}
