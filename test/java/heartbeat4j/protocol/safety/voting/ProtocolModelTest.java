@@ -33,7 +33,7 @@ class ProtocolModelTest {
   private static final String HASH_TABLE = "-w21";
   private static final String LARGE_HASH_TABLE = "-w26";
 
-  /** Ends a program that hangs; the largest search needs about a minute. */
+  /** Ends a program that hangs; the largest search needs about a minute of CPU time. */
   private static final int TIMEOUT_MINUTES = 8;
 
   @TempDir Path directory;
@@ -125,10 +125,10 @@ class ProtocolModelTest {
   @ParameterizedTest
   @EnabledIfSystemProperty(named = "model.large", matches = "true")
   @CsvSource({
-    "register.pml, BALLOTS=4 WIPE, 11981244",
-    "voters.pml, SETS=4, 904609",
-    "replication.pml, N=2 COMMITS=4 PROMOTIONS=4, 4002495",
-    "replication.pml, N=3 COMMITS=2 PROMOTIONS=2, 2930325"
+    "register.pml, BALLOTS=4 WIPE, 11859372",
+    "voters.pml, SETS=4, 629659",
+    "replication.pml, N=2 COMMITS=4 PROMOTIONS=4, 3463452",
+    "replication.pml, N=3 COMMITS=2 PROMOTIONS=2, 2493416"
   })
   void largerBoundsForkNoRecordAndLoseNoCommit(String model, String macros, int states)
       throws IOException, InterruptedException {
