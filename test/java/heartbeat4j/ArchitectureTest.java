@@ -152,7 +152,8 @@ class ArchitectureTest {
       tools.agent                     protocol.* linux.* config.diagnostics config.* \
                                       daemon.control.* daemon.config daemon.health daemon.resource \
                                       tools.common tools.remote
-      tools.cluster                   protocol.* linux linux.state config.diagnostics config.* \
+      tools.cluster                   protocol.* linux linux.state linux.database \
+                                      config.diagnostics config.* \
                                       daemon.control.* tools.*
       tools.replica                   protocol.* linux config.diagnostics config.* \
                                       daemon.control.* tools.*

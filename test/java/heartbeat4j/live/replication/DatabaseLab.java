@@ -37,6 +37,8 @@ public final class DatabaseLab implements AutoCloseable {
       mkdir -p "$0/postgresql"
       mount --bind "$0/postgresql" /var/lib/postgresql
       mount -t tmpfs tmpfs /dev/shm
+      mount -t tmpfs -o mode=755 tmpfs /usr/local/sbin
+      ln -s "$2" /usr/local/sbin/ha
       install -d -o postgres -g postgres /var/lib/postgresql /run/postgresql /var/log/postgresql
       printf '%s' "$1" >/etc/systemd/system/postgresql@.service
       """;
@@ -93,7 +95,7 @@ public final class DatabaseLab implements AutoCloseable {
    * A cluster whose status is OK, with the replicated database "shop" on alice. The client may log
    * in to it as "shop", without a password.
    *
-   * @param haCfLines are added to the ha.cf of {@code ha init}, before the replication is set up
+   * @param haCfLines are added to the ha.cf of {@code ha init}, once the replication is set up
    */
   public static DatabaseLab replicated(Carol role, String... haCfLines) {
     return build(
@@ -101,8 +103,9 @@ public final class DatabaseLab implements AutoCloseable {
         it -> {
           it.installPackages();
           sh(it.alice, APPLICATION);
-          it.createCluster(haCfLines);
+          it.createCluster();
           sh(it.alice, "ha replica init " + DATABASE + " --yes");
+          it.addToHaCf(haCfLines);
         });
   }
 
@@ -131,7 +134,8 @@ public final class DatabaseLab implements AutoCloseable {
   private void boot(LabHost host) {
     try {
       String disk = lab.directory().resolve(host.name()).toString();
-      host.run("sh", "-ec", BOOT, disk, Files.readString(PACKAGED_UNIT)).mustSucceed();
+      String ha = host.program().command("ha");
+      host.run("sh", "-ec", BOOT, disk, Files.readString(PACKAGED_UNIT), ha).mustSucceed();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -146,12 +150,17 @@ public final class DatabaseLab implements AutoCloseable {
     sh(host, NEW_CLUSTER);
   }
 
-  private void createCluster(String... haCfLines) {
+  /** Runs {@code ha init}, with one group that has only the virtual IP. */
+  public void createCluster() {
     String third = role == Carol.WITNESS ? "--witness carol" : "carol";
     sh(alice, "ha init alice bob %s --vip %s --yes".formatted(third, VIP));
+  }
+
+  private void addToHaCf(String... haCfLines) {
     if (haCfLines.length > 0) {
       alice.writeHaCf(alice.read("ha.d/ha.cf") + String.join("\n", haCfLines) + "\n");
       sh(alice, "ha apply --yes");
+      awaitOk();
     }
   }
 

@@ -17,11 +17,14 @@ import heartbeat4j.tools.agent.FileStore;
 import heartbeat4j.tools.agent.HostInspection;
 import heartbeat4j.tools.agent.LocalNodeChecks;
 import heartbeat4j.tools.agent.LocalNodeFiles;
+import heartbeat4j.tools.agent.LocalNodeReplication;
 import heartbeat4j.tools.agent.NodeChecks;
 import heartbeat4j.tools.agent.NodeControl;
 import heartbeat4j.tools.agent.NodeFile;
 import heartbeat4j.tools.agent.NodeFiles;
 import heartbeat4j.tools.agent.NodeNetwork;
+import heartbeat4j.tools.agent.NodePostgresql;
+import heartbeat4j.tools.agent.NodeReplication;
 import heartbeat4j.tools.agent.UdpProbe;
 import heartbeat4j.tools.remote.Connector;
 import heartbeat4j.tools.remote.HaCommands;
@@ -49,11 +52,21 @@ final class InProcessCluster {
   static final String VIP = "198.51.100.100";
 
   private static final Set<String> CHANGES =
-      Set.of("install", "reload", "tryReload", "enableAndStart", "disableAndStop");
+      Set.of(
+          "install",
+          "reload",
+          "tryReload",
+          "enableAndStart",
+          "disableAndStop",
+          "prepareHost",
+          "preparePrimary",
+          "startCopy",
+          "createRecord");
 
   private static final Set<String> ADDED_AFTER_42 =
       Set.of(
           "compare",
+          "runsInstalledVersion",
           "directives",
           "tryReload",
           "removalObstacle",
@@ -82,6 +95,8 @@ final class InProcessCluster {
   int callsUntilLoss;
   GroupStatus groupState = GroupStatus.RUNNING;
   List<DaemonView.MonitorResult> monitorResults = List.of();
+  boolean replicates = true;
+  List<String> recordProblems = List.of();
   private boolean querying;
   private final Path root;
 
@@ -143,6 +158,8 @@ final class InProcessCluster {
             .with(NodeChecks.class, new LocalNodeChecks(host(node).paths, files))
             .with(NodeControl.class, host(node))
             .with(HostInspection.class, host(node).inspection)
+            .with(NodeReplication.class, new LocalNodeReplication(host(node).paths))
+            .with(NodePostgresql.class, host(node).postgresql)
             .with(UdpProbe.class, host(node))
             .with(HaCommands.class, _ -> new HaCommands.Output(0, ""));
     return new Session(
@@ -213,12 +230,14 @@ final class InProcessCluster {
     final String name;
     final RuntimePaths paths;
     final MockInspection inspection = new MockInspection();
+    final MockPostgresql postgresql = new MockPostgresql(this, events);
     String address;
     boolean refusesLogin;
     boolean ignoresReloads;
     boolean off;
     boolean runsVersion42;
     boolean reportsOutdated;
+    boolean awaitsRestart;
 
     /** Set by a test that has restored its files; cleared by a reload. */
     boolean hasOldKey;
@@ -332,7 +351,18 @@ final class InProcessCluster {
               reportsOutdated,
               false,
               List.of(),
-              monitorResults));
+              monitorResults,
+              groupState == GroupStatus.MAINTENANCE,
+              ReplicatedDatabases.namedIn(
+                      Map.of("haresources", NodeFile.of(loaded.get("haresources"), "")))
+                  .stream()
+                  .map(it -> new DaemonView.Database(it.resource(), replicates, recordProblems))
+                  .toList()));
+    }
+
+    @Override
+    public boolean runsInstalledVersion() {
+      return !awaitsRestart;
     }
 
     @Override

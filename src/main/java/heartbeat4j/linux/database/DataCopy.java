@@ -96,14 +96,17 @@ final class DataCopy {
       throw new IOException(
           "the server at " + source.address() + " has tablespaces, which cannot be copied");
     }
-    long size = Long.parseLong(row.get(0));
-    long needed = size + size / 10 + RESERVE_BYTES;
+    long needed = neededBytes(Long.parseLong(row.get(0)));
     long free = Files.getFileStore(cluster.parentDirectory()).getUsableSpace();
     if (free < needed) {
       throw new IOException(
           "the copy needs %d MiB in %s, but only %d MiB are free"
               .formatted(needed / MEBIBYTE, cluster.parentDirectory(), free / MEBIBYTE));
     }
+  }
+
+  static long neededBytes(long dataBytes) {
+    return dataBytes + dataBytes / 10 + RESERVE_BYTES;
   }
 
   private void fetch(Source source) throws IOException {

@@ -21,6 +21,9 @@ import java.util.Optional;
 public final class PostgresqlSetup {
   public static final int VERSION_MIN = 15;
 
+  /** The role with which the nodes connect to each other. */
+  public static final String ROLE = ConnectionStrings.ROLE;
+
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   /** The start of the primary fails if its crash recovery takes longer. */
@@ -106,6 +109,11 @@ public final class PostgresqlSetup {
     byte[] bytes = new byte[24];
     new SecureRandom().nextBytes(bytes);
     return HexFormat.of().formatHex(bytes);
+  }
+
+  /** The free space that a copy of this much data needs. */
+  public static long bytesForCopyOf(long dataBytes) {
+    return DataCopy.neededBytes(dataBytes);
   }
 
   /** Changes nothing. */

@@ -1,20 +1,25 @@
 package heartbeat4j.tools.agent;
 
 import heartbeat4j.protocol.model.resource.ResourceStatus;
+import heartbeat4j.protocol.model.status.DatabaseStatus;
 import heartbeat4j.protocol.model.status.Finding;
 import heartbeat4j.protocol.model.status.GroupStatus;
 import heartbeat4j.protocol.model.status.GroupSummary;
 import heartbeat4j.protocol.model.status.HealthCheckStatus;
 import heartbeat4j.protocol.model.status.MemberObstacle;
 import heartbeat4j.protocol.model.status.NodeStatus;
+import heartbeat4j.protocol.model.status.SettingKind;
 import heartbeat4j.protocol.model.status.StatusDocument;
 import heartbeat4j.protocol.model.status.StatusDocument.GroupView;
 import heartbeat4j.protocol.model.status.StatusDocument.ResourceView;
+import heartbeat4j.protocol.model.status.StatusProblem;
+import heartbeat4j.protocol.model.status.StatusProblem.Code;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -27,6 +32,7 @@ import java.util.stream.Stream;
  * @param busy whether a group is starting or stopping
  * @param problems all problems of {@code ha status}, each with its remedy
  * @param monitors the monitored resources; null from a node before 4.4.0
+ * @param maintenance whether the cluster, a node or a group is in maintenance; false before 4.4.0
  */
 public record DaemonView(
     List<String> members,
@@ -37,7 +43,30 @@ public record DaemonView(
     boolean outdated,
     boolean busy,
     List<String> problems,
-    List<MonitorResult> monitors) {
+    List<MonitorResult> monitors,
+    boolean maintenance,
+    List<Database> databases) {
+  private static final Set<Code> REPLICATION_PROBLEMS =
+      Set.of(
+          Code.NO_SYNCHRONOUS_REPLICA,
+          Code.REPLICA_NOT_STREAMING,
+          Code.REPLICA_NEEDS_COPY,
+          Code.RECORD_INCOMPLETE,
+          Code.COMMITS_WAITING);
+
+  public DaemonView {
+    // A node before 4.4.0 sends none.
+    databases = databases == null ? List.of() : databases;
+  }
+
+  /**
+   * A replicated database.
+   *
+   * @param healthy a failover would lose no commit, and all replicas stream
+   * @param recordProblems the reports of an incomplete record, each with its remedy
+   */
+  public record Database(String name, boolean healthy, List<String> recordProblems) {}
+
   /** A group, its state in the cluster, and the nodes on which it has that state. */
   public record Placed(String name, GroupStatus state, List<String> nodes) {}
 
@@ -89,12 +118,35 @@ public record DaemonView(
             .anyMatch(it -> it.subject().equals(status.self())),
         busy,
         describeProblems(status),
-        status.groups().stream().flatMap(it -> monitorResults(status, it)).toList());
+        status.groups().stream().flatMap(it -> monitorResults(status, it)).toList(),
+        status.admin().settings().stream().anyMatch(it -> it.kind().is(SettingKind.MAINTENANCE)),
+        status.databases().stream().map(it -> toDatabase(status, it)).toList());
+  }
+
+  private static Database toDatabase(StatusDocument status, DatabaseStatus database) {
+    List<StatusProblem> problems =
+        status.problems().stream()
+            .filter(
+                it ->
+                    REPLICATION_PROBLEMS.contains(it.code())
+                        && it.subject().equals(database.group()))
+            .toList();
+    return new Database(
+        database.name(),
+        database.synchronous() && problems.isEmpty(),
+        problems.stream()
+            .filter(it -> it.code() == Code.RECORD_INCOMPLETE)
+            .map(DaemonView::describe)
+            .toList());
+  }
+
+  private static String describe(StatusProblem problem) {
+    return problem.text() + "; next: " + problem.nextStep();
   }
 
   private static List<String> describeProblems(StatusDocument status) {
     List<String> texts = new ArrayList<>();
-    status.problems().forEach(it -> texts.add(it.text() + "; next: " + it.nextStep()));
+    status.problems().forEach(it -> texts.add(describe(it)));
     status.findings(Finding.Kind.UNANSWERED).forEach(it -> texts.add(it.text()));
     if (!status.settled()) {
       texts.add("in transition: " + status.phase());

@@ -63,7 +63,7 @@ public record LocalNodeControl(RuntimePaths paths) implements NodeControl {
       case ControlResult.Answered _, ControlResult.NotRunning _ -> Optional.empty();
       case ControlResult.Refused refusal ->
           Optional.of(
-              refusal.temporary() || runsThisVersion()
+              refusal.temporary() || runsInstalledVersion()
                   ? refusal
                   : OlderNodeReplies.reloadRefusal(refusal.reason()));
       case ControlResult.Hung hung -> throw unconfirmedReload(hung);
@@ -73,8 +73,8 @@ public record LocalNodeControl(RuntimePaths paths) implements NodeControl {
     };
   }
 
-  /** After an upgrade, the earlier daemon runs until it is restarted. */
-  private boolean runsThisVersion() {
+  @Override
+  public boolean runsInstalledVersion() {
     return send(new ControlRequest.Version())
         .equals(new ControlResult.Answered(List.of(Version.text())));
   }

@@ -14,6 +14,9 @@ public interface NodeControl {
     return Directive.keywords();
   }
 
+  /** False if the daemon was started before an upgrade. Unknown before 4.4.0. */
+  boolean runsInstalledVersion();
+
   /** Empty if heartbeat is not running. */
   Optional<DaemonView> status();
 

@@ -7,11 +7,15 @@ import heartbeat4j.config.model.AgentAdapter;
 import heartbeat4j.config.model.DatabaseResource;
 import heartbeat4j.config.model.HostFacts;
 import heartbeat4j.daemon.control.RuntimePaths;
+import heartbeat4j.linux.database.PostgresqlSetup;
 import heartbeat4j.linux.process.ScriptEnvironment;
 import heartbeat4j.protocol.model.ShellWords;
 import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.model.resource.ResourceStatus;
+import heartbeat4j.protocol.replication.model.DatabaseState;
 import heartbeat4j.tools.agent.Systemctl.Unit;
+import heartbeat4j.tools.remote.NodeException;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,8 +39,7 @@ record ServiceInspector(RuntimePaths paths, HostFacts host, Systemctl systemctl)
           true, false, false, "", Optional.of("it is part of the daemon"));
     }
     if (DatabaseResource.of(resource).isPresent()) {
-      // Its server may run on every node, and the daemon adopts it.
-      return new HostInspection.Service(true, false, false, "", Optional.empty());
+      return inspectDatabase(DatabaseResource.of(resource).get().instance());
     }
     Optional<String> path = prerequisites.scriptPath(resource);
     List<String> script = scriptCommand(resource, path);
@@ -77,6 +80,19 @@ record ServiceInspector(RuntimePaths paths, HostFacts host, Systemctl systemctl)
         !enabled.isEmpty() || bootWarning.isPresent(),
         formatRemedy(explanations, commands),
         unmonitorableReason(hasStatus, unit));
+  }
+
+  /** Only a primary is a running copy of the resource; a replica may run on every node. */
+  private static HostInspection.Service inspectDatabase(String instance) {
+    boolean runsAsPrimary;
+    try {
+      PostgresqlSetup.Facts facts = PostgresqlSetup.of(instance).facts();
+      runsAsPrimary = facts.running() && facts.data() == DatabaseState.Data.PRIMARY;
+    } catch (IOException e) {
+      throw new NodeException(String.valueOf(e.getMessage()));
+    }
+    String remedy = "run there: pg_ctlcluster " + instance.replace('/', ' ') + " stop";
+    return new HostInspection.Service(true, runsAsPrimary, false, remedy, Optional.empty());
   }
 
   /** The script and its arguments, without the action; empty for a systemd unit. */

@@ -14,6 +14,8 @@ import heartbeat4j.tools.agent.NodeFile;
 import heartbeat4j.tools.agent.NodeFiles;
 import heartbeat4j.tools.agent.NodeLink;
 import heartbeat4j.tools.agent.NodeNetwork;
+import heartbeat4j.tools.agent.NodePostgresql;
+import heartbeat4j.tools.agent.NodeReplication;
 import heartbeat4j.tools.agent.OlderNodeReplies;
 import heartbeat4j.tools.agent.UdpProbe;
 import heartbeat4j.tools.remote.HaCommands;
@@ -39,6 +41,8 @@ final class ClusterNode {
   final UdpProbe probe;
   final HostInspection inspection;
   final NodeChecks checks;
+  final NodeReplication replication;
+  final NodePostgresql postgresql;
   private final HaCommands commands;
 
   /** The files before the present step, to which a rollback returns. */
@@ -76,6 +80,8 @@ final class ClusterNode {
     probe = session.service(UdpProbe.class);
     inspection = session.service(HostInspection.class);
     checks = session.service(NodeChecks.class);
+    replication = session.service(NodeReplication.class);
+    postgresql = session.service(NodePostgresql.class);
     commands = session.service(HaCommands.class);
     network = control.network();
     if (!network.name().equals(name)) {

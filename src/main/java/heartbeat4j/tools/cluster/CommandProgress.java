@@ -69,6 +69,11 @@ final class CommandProgress implements Connector {
       case "enableAndStart" -> Optional.of(new Change(node, "started heartbeat", false));
       case "disableAndStop" ->
           Optional.of(new Change(node, "stopped and disabled heartbeat", false));
+      case "prepareHost" -> Optional.of(new Change(node, "prepared PostgreSQL", false));
+      case "preparePrimary" -> Optional.of(new Change(node, "created the replication role", false));
+      case "startCopy", "startCopyByDaemon" ->
+          Optional.of(new Change(node, "begun to copy the database", false));
+      case "createRecord" -> Optional.of(new Change(node, "stored the replication record", false));
       default -> Optional.empty();
     };
   }

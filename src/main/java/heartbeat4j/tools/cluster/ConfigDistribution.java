@@ -125,8 +125,10 @@ record ConfigDistribution(Coordinator coordinator, Set<Mode> modes) {
     if (has(Mode.UNDO)) {
       // An undo is the way out of a bad change, which may be the reason why a check fails.
       trial.run().forEach(it -> coordinator.print("warning: " + it));
+      trial.addedDatabases().forEach(this::warnOfReturn);
     } else {
       risks.addAll(trial.run());
+      trial.requireNoAddedDatabase();
     }
     coordinator.refuseUnlessForced(risks, has(Mode.FORCE));
     printPlan();
@@ -135,6 +137,13 @@ record ConfigDistribution(Coordinator coordinator, Set<Mode> modes) {
         .forEach(
             it ->
                 coordinator.print(it.name + ": heartbeat is not running, and will not be started"));
+  }
+
+  private void warnOfReturn(PostgresqlName database) {
+    coordinator.print(
+        ("warning: %s returns with its former record; if any of its servers has run without the"
+                + " cluster since, use %s instead")
+            .formatted(database.resource(), database.initCommand()));
   }
 
   private NodeFiles.Validation validate(

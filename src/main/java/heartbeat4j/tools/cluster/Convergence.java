@@ -57,6 +57,19 @@ final class Convergence {
 
   /** As {@link #awaitAgreement}, and these monitors must pass too. */
   void awaitAgreementAndPassOf(List<NodeChecks.Monitored> monitors) {
+    awaitRunningGroups();
+    new MonitorWait(coordinator, nodes).await(monitors);
+    printStatus();
+  }
+
+  /** As {@link #awaitAgreement}, and the replication records must have the new members too. */
+  void awaitNewMembers() {
+    awaitRunningGroups();
+    new ReplicatedDatabases(coordinator, nodes).awaitRecords();
+    printStatus();
+  }
+
+  private void awaitRunningGroups() {
     coordinator.print("Waiting until the nodes agree and the groups run");
     requireContactWithStartedNodes();
     await(
@@ -68,7 +81,22 @@ final class Convergence {
                     waitingGroups(view))
                 .flatMap(it -> it),
         "the new files are in effect; correct the cause, and run the command again");
-    new MonitorWait(coordinator, nodes).await(monitors);
+  }
+
+  /** Waits until the groups run and a failover would lose no commit; prints the status. */
+  void awaitReplicationOf(String database) {
+    coordinator.print("Waiting until a failover would lose no commit");
+    await(
+        STABLE_POLLS,
+        (_, view, _) ->
+            view.databases().stream().anyMatch(it -> it.name().equals(database) && it.healthy())
+                ? view.differences().stream()
+                : Stream.of(database + " is not fully replicated yet"),
+        "the setup is complete, and the cluster keeps trying; ha replica shows the progress");
+    printStatus();
+  }
+
+  private void printStatus() {
     for (int polls = 0; polls < WARNING_POLLS_MAX && reportsProblems(nodes.getFirst()); polls++) {
       coordinator.pause();
     }

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 
 /** Describes the change of one file, without showing secrets. */
 final class FileDiff {
@@ -36,6 +37,15 @@ final class FileDiff {
     changedLines(before.text().lines().toList(), after.text().lines().toList(), display)
         .forEach(text::add);
     return text.toString();
+  }
+
+  /** The lines that differ between two versions of any file, each after a line break. */
+  static String describeLines(List<String> before, List<String> after) {
+    UnaryOperator<String> display =
+        line -> ConfigText.printable(DiffMasker.mask(ConfigFormat.OTHER, line, List.of()));
+    return changedLines(before, after, display).stream()
+        .map(it -> "\n  " + it)
+        .collect(Collectors.joining());
   }
 
   private static boolean isHidden(String name, NodeFile file) {

@@ -21,7 +21,8 @@ record NodeAddition(Coordinator coordinator, String name, boolean witness, boole
     List<ClusterNode> members = withoutNewcomer(nodes);
     ConfigSource.requireSameMembers(members, names, Set.of(name));
     requireReady(members, newcomer, names);
-    List<String> risks = new ArrayList<>();
+    List<String> risks =
+        new ArrayList<>(new ReplicatedDatabases(coordinator, members).findRisks(names));
     ConfigSource source = ConfigSource.all(coordinator);
     source.offerTo(members);
     addToFiles(source, members, newcomer, risks);
@@ -92,8 +93,9 @@ record NodeAddition(Coordinator coordinator, String name, boolean witness, boole
       coordinator.print("The cluster is not running, so " + name + " was not started");
       return;
     }
-    new Convergence(coordinator, nodes).awaitAgreement();
+    new Convergence(coordinator, nodes).awaitNewMembers();
     coordinator.print("\n" + verdict.guarantee().orElseThrow().describe(nodes.size()));
+    new ReplicatedDatabases(coordinator, nodes).printNextStepFor(coordinator.connect(name));
   }
 
   /**

@@ -34,7 +34,7 @@ record NodeRemoval(Coordinator coordinator, String name, boolean force) {
       retireFormerMember(names);
     }
     if (nodes.stream().allMatch(it -> it.daemon.isPresent())) {
-      new Convergence(coordinator, nodes).awaitAgreement();
+      new Convergence(coordinator, nodes).awaitNewMembers();
     }
   }
 
@@ -153,6 +153,9 @@ record NodeRemoval(Coordinator coordinator, String name, boolean force) {
   private void remove(List<ClusterNode> nodes, Optional<ClusterNode> departing) {
     requireAllOrNoneRunning(nodes, departing.flatMap(it -> it.daemon).isPresent());
     coordinator.refuseUnlessForced(findContactRisks(nodes, departing), force);
+    ReplicatedDatabases databases = new ReplicatedDatabases(coordinator, nodes);
+    coordinator.refuseUnlessForced(
+        databases.findRisks(nodes.stream().map(it -> it.name).toList()), force);
     ConfigSource.all(coordinator).offerTo(nodes);
     NodeNetwork network = departing.map(it -> it.network).orElse(new NodeNetwork(name, List.of()));
     List<NodeNetwork> remaining = nodes.stream().map(it -> it.network).toList();
@@ -208,13 +211,16 @@ record NodeRemoval(Coordinator coordinator, String name, boolean force) {
 
   /** Asks the operator, stops the departing node, and waits until its groups run on these nodes. */
   void confirmAndEvacuate(List<ClusterNode> nodes, Optional<ClusterNode> departing) {
+    ReplicatedDatabases databases = new ReplicatedDatabases(coordinator, nodes);
+    databases.requireCommitsElsewhere(name);
     departing.ifPresent(this::requireTakeoverPossible);
     boolean mayBeNeeded = departing.filter(this::canRunGroups).isPresent();
     departing.filter(_ -> mayBeNeeded).ifPresent(this::requireNoGroupDown);
     departing.ifPresent(_ -> coordinator.print(name + ": heartbeat will be stopped and disabled"));
     coordinator.confirm();
+    // The operator may have taken minutes to answer.
+    databases.requireCommitsElsewhere(name);
     if (!force) {
-      // The operator may have taken minutes to answer.
       coordinator.refuseUnlessForced(findContactRisks(nodes, departing), false);
     }
     if (departing.isEmpty() && sendsHeartbeatsTo(nodes)) {
@@ -227,6 +233,9 @@ record NodeRemoval(Coordinator coordinator, String name, boolean force) {
       Convergence takeover = new Convergence(coordinator, nodes);
       (mayBeNeeded && !force ? takeover : takeover.exceptGroupsThatDidNotRun())
           .awaitTakeoverFrom(name);
+    }
+    if (mayBeNeeded) {
+      databases.printRemainsOn(name);
     }
   }
 

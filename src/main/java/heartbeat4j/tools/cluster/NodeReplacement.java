@@ -149,6 +149,9 @@ final class NodeReplacement {
     NodeRemoval.requireAllOrNoneRunning(
         hosts.staying, departing.flatMap(it -> it.daemon).isPresent());
     List<String> risks = new ArrayList<>(removal.findContactRisks(hosts.staying, departing));
+    risks.addAll(
+        new ReplicatedDatabases(coordinator, hosts.staying)
+            .findRisks(hosts.networks().stream().map(NodeNetwork::name).toList()));
     NodeNetwork old = departing.map(it -> it.network).orElse(new NodeNetwork(oldName, List.of()));
     prepareFiles(addition, hosts, old, risks);
     risks.addAll(

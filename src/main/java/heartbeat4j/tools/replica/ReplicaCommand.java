@@ -2,6 +2,7 @@ package heartbeat4j.tools.replica;
 
 import heartbeat4j.daemon.control.ControlClient;
 import heartbeat4j.daemon.control.RuntimePaths;
+import heartbeat4j.tools.cluster.ReplicaInitCommand;
 import heartbeat4j.tools.common.Terminal;
 import heartbeat4j.tools.status.DatabaseView;
 import java.util.concurrent.Callable;
@@ -18,7 +19,7 @@ import picocli.CommandLine.Spec;
       "Show, set up or repair the replication of a database.",
       "Without a subcommand, it shows each node's role and lag, and whether it can take over."
     },
-    subcommands = {CopyCommand.class, AcceptLossCommand.class},
+    subcommands = {ReplicaInitCommand.class, CopyCommand.class, AcceptLossCommand.class},
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
       " 0:no database needs attention",

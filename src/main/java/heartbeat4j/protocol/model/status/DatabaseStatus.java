@@ -151,7 +151,8 @@ public record DatabaseStatus(
         .collect(Collectors.joining(", "));
   }
 
-  private static String formatBytes(long bytes) {
+  /** For example "512 B" or "1.5 MiB". */
+  public static String formatBytes(long bytes) {
     if (bytes < 1024) {
       return bytes + " B";
     }

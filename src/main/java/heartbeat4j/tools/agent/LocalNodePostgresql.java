@@ -1,0 +1,270 @@
+package heartbeat4j.tools.agent;
+
+import heartbeat4j.config.model.Configuration;
+import heartbeat4j.config.model.DatabaseResource;
+import heartbeat4j.config.model.MediumConfig;
+import heartbeat4j.config.model.ReplicatedDatabase;
+import heartbeat4j.daemon.control.RuntimePaths;
+import heartbeat4j.linux.database.DatabaseDriver;
+import heartbeat4j.linux.database.DatabaseDrivers;
+import heartbeat4j.linux.database.PostgresqlSetup;
+import heartbeat4j.linux.threads.Threads;
+import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.protocol.replication.model.DatabaseState;
+import heartbeat4j.protocol.replication.model.DriverOperation;
+import heartbeat4j.protocol.replication.model.DriverOperation.Outcome;
+import heartbeat4j.tools.remote.HaCommands;
+import heartbeat4j.tools.remote.NodeException;
+import java.io.Closeable;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Prepares and copies this host's PostgreSQL clusters. */
+public final class LocalNodePostgresql implements NodePostgresql, Closeable {
+  /** PostgreSQL numbers the objects that initdb creates below this. */
+  private static final long USER_OID_MIN = 16384;
+
+  private final RuntimePaths paths;
+  private final HaCommands commands;
+  private final Map<String, DatabaseDriver> drivers = new HashMap<>();
+  private final Map<String, Copy> copies = new HashMap<>();
+
+  /** A copy in the background. Its size is estimated from the free space of its file system. */
+  private record Copy(File parent, long freeBytesBefore, CompletableFuture<String> result) {}
+
+  private interface Step<T> {
+    T run(PostgresqlSetup setup) throws IOException;
+  }
+
+  public LocalNodePostgresql(RuntimePaths paths, HaCommands commands) {
+    this.paths = paths;
+    this.commands = commands;
+  }
+
+  @Override
+  public Server inspectServer(String database) {
+    PostgresqlSetup.Facts facts = perform(database, PostgresqlSetup::facts);
+    Optional<String> upstream =
+        facts.running() && facts.data() == DatabaseState.Data.REPLICA
+            ? Optional.of(stateOf(database))
+                .filter(DatabaseState::streaming)
+                .map(DatabaseState::upstream)
+            : Optional.empty();
+    return new Server(
+        facts,
+        System.getProperty("os.arch"),
+        facts.data() != DatabaseState.Data.NONE && hasUserData(facts.dataDirectory()),
+        clusterOf(database).host(),
+        facts.configured() ? readSettings(configDirectory(database)) : Map.of(),
+        upstream);
+  }
+
+  private static <T> T perform(String database, Step<T> step) {
+    try {
+      return step.run(PostgresqlSetup.of(instanceOf(database)));
+    } catch (IOException e) {
+      throw new NodeException(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private static String instanceOf(String database) {
+    return Resource.parse(database).arguments().getLast();
+  }
+
+  private static Path configDirectory(String database) {
+    return Path.of("/etc/postgresql", instanceOf(database));
+  }
+
+  private DatabaseState stateOf(String database) {
+    return perform(database, _ -> driverOf(database).inspect(clusterOf(database)));
+  }
+
+  private DatabaseDriver driverOf(String database) {
+    return drivers.computeIfAbsent(
+        database, _ -> DatabaseDrivers.open(DatabaseResource.POSTGRESQL, instanceOf(database)));
+  }
+
+  private DatabaseDriver.Cluster clusterOf(String database) {
+    Configuration files = LocalNodeReplication.readConfiguration(paths);
+    return new DatabaseDriver.Cluster(
+        files.self(), files.policy().nodes(), ownAddress(files, database));
+  }
+
+  /** A database that is not in haresources yet has no directive, and so uses the first link. */
+  private Optional<String> ownAddress(Configuration files, String database) {
+    NodeNetwork network = NodeNetwork.ofThisHost(paths);
+    BiFunction<String, Boolean, Optional<String>> find =
+        (device, ipv6) ->
+            network
+                .onDevice(device, ipv6)
+                .or(() -> network.onDevice(device, !ipv6))
+                .map(it -> it.ip().replaceFirst("%.*", ""));
+    for (ReplicatedDatabase it : files.databases()) {
+      if (it.resource().name().equals(database)) {
+        return find.apply(it.networkInterface(), it.prefersIpv6());
+      }
+    }
+    return files.media().stream()
+        .filter(it -> it.link().isPresent() && !(it instanceof MediumConfig.Serial))
+        .findFirst()
+        .flatMap(
+            it ->
+                find.apply(
+                    it.link().orElseThrow().text(),
+                    it instanceof MediumConfig.Ucast6 || it instanceof MediumConfig.Mcast6));
+  }
+
+  /** The files work without a server: each database and table is named after its number. */
+  private static boolean hasUserData(String dataDirectory) {
+    return childrenOf(new File(dataDirectory, "base"))
+        .flatMap(it -> Stream.concat(Stream.of(it), childrenOf(it)))
+        .map(File::getName)
+        .anyMatch(it -> it.matches("\\d{1,10}") && Long.parseLong(it) >= USER_OID_MIN);
+  }
+
+  private static Stream<File> childrenOf(File directory) {
+    return Stream.ofNullable(directory.listFiles()).flatMap(Stream::of);
+  }
+
+  private static Map<String, NodeFile> readSettings(Path directory) {
+    List<String> names =
+        new ArrayList<>(List.of("postgresql.conf", "pg_hba.conf", "pg_ident.conf"));
+    childrenOf(directory.resolve("conf.d").toFile())
+        .map(File::getName)
+        .filter(it -> it.matches("[^.].*\\.conf") && !it.startsWith("zz-heartbeat"))
+        .forEach(it -> names.add("conf.d/" + it));
+    FileStore store = new FileStore(directory);
+    Map<String, NodeFile> files = new TreeMap<>();
+    names.forEach(it -> files.put(it, store.read(it)));
+    return files;
+  }
+
+  @Override
+  public List<String> findMissing(List<String> files) {
+    return files.stream().filter(it -> !Files.exists(Path.of(it))).toList();
+  }
+
+  @Override
+  public DriverOperation.Source source(String database) {
+    DatabaseState state = stateOf(database);
+    if (state.primary().isEmpty() || state.address().isEmpty()) {
+      throw new NodeException("its PostgreSQL server does not answer as a primary; see its log");
+    }
+    return new DriverOperation.Source(state.address(), state.systemId(), state.secured());
+  }
+
+  @Override
+  public Optional<String> readPassword(String database) {
+    return perform(database, PostgresqlSetup::readPassword);
+  }
+
+  @Override
+  public void writeSettings(String database, Map<String, NodeFile> files) {
+    new FileStore(configDirectory(database)).replace(files);
+  }
+
+  @Override
+  public void prepareHost(
+      String database, List<String> addresses, long timeoutMillis, String password) {
+    perform(
+        database,
+        setup -> {
+          setup.prepareHost(addresses, Duration.ofMillis(timeoutMillis), password);
+          return setup;
+        });
+  }
+
+  @Override
+  public void preparePrimary(String database) {
+    perform(
+        database,
+        setup -> {
+          setup.preparePrimary();
+          return setup;
+        });
+  }
+
+  @Override
+  public void startCopy(String database, DriverOperation.Source source) {
+    DatabaseDriver driver = driverOf(database);
+    DatabaseDriver.Cluster cluster = clusterOf(database);
+    startInBackground(
+        database,
+        () -> {
+          require("cannot stop PostgreSQL", driver.run(new DriverOperation.Stop(), cluster));
+          String remark =
+              require("the copy has failed", driver.run(new DriverOperation.Copy(source), cluster));
+          require(
+              "cannot start the replica",
+              driver.run(new DriverOperation.Follow(source.address()), cluster));
+          return remark;
+        });
+  }
+
+  /** Returns the remark of an operation that has succeeded. */
+  private static String require(String failure, Outcome outcome) {
+    return switch (outcome) {
+      case Outcome.Done(String remark) -> remark;
+      case Outcome.Failed(String reason) -> throw new NodeException(failure + ": " + reason);
+      case Outcome.NeedsCopy(String reason) -> throw new NodeException(failure + ": " + reason);
+      case Outcome.Diverged _ -> throw new NodeException(failure + ": its data has diverged");
+    };
+  }
+
+  @Override
+  public void startCopyByDaemon(String database) {
+    startInBackground(
+        database,
+        () -> {
+          HaCommands.Output output = commands.run(List.of("replica", "copy", "--yes", database));
+          if (output.exit() != 0) {
+            throw new NodeException(output.text().strip().lines().reduce("", (_, last) -> last));
+          }
+          return "";
+        });
+  }
+
+  private void startInBackground(String database, Supplier<String> work) {
+    File parent =
+        new File(perform(database, PostgresqlSetup::facts).dataDirectory()).getParentFile();
+    long freeBytes = parent.getUsableSpace();
+    copies.put(
+        database,
+        new Copy(
+            parent,
+            freeBytes,
+            CompletableFuture.supplyAsync(work, Threads.threadPerTask("database copy"))));
+  }
+
+  @Override
+  public CopyProgress copyProgress(String database) {
+    Copy copy = copies.get(database);
+    long bytes = Math.max(0, copy.freeBytesBefore() - copy.parent().getUsableSpace());
+    return switch (copy.result().state()) {
+      case RUNNING -> new CopyProgress(bytes, Optional.empty());
+      case SUCCESS -> new CopyProgress(bytes, Optional.of(copy.result().resultNow()));
+      case FAILED, CANCELLED -> {
+        Throwable cause = copy.result().exceptionNow();
+        throw cause instanceof NodeException known ? known : new NodeException(cause.toString());
+      }
+    };
+  }
+
+  @Override
+  public void close() {
+    drivers.values().forEach(DatabaseDriver::close);
+  }
+}

@@ -1,0 +1,69 @@
+package heartbeat4j.tools.agent;
+
+import heartbeat4j.linux.database.PostgresqlSetup;
+import heartbeat4j.protocol.replication.model.DriverOperation;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Prepares and copies a node's PostgreSQL cluster, which is named by its resource in haresources.
+ * The caller must hold the node's lock. Nodes offer it since version 4.4.0.
+ */
+public interface NodePostgresql {
+  /**
+   * The cluster on one host.
+   *
+   * @param hasUserData it has a database or a table that initdb did not create
+   * @param host the node's own IP address for replication
+   * @param settings its configuration files, without those that the driver writes
+   * @param upstream the address from which it receives the log now
+   */
+  record Server(
+      PostgresqlSetup.Facts facts,
+      String architecture,
+      boolean hasUserData,
+      Optional<String> host,
+      Map<String, NodeFile> settings,
+      Optional<String> upstream) {}
+
+  /**
+   * The state of a copy.
+   *
+   * @param result present once it has succeeded; a clause about the former data, which may be empty
+   */
+  record CopyProgress(long bytes, Optional<String> result) {}
+
+  /** Changes nothing. */
+  Server inspectServer(String database);
+
+  /** Those of these absolute paths that do not exist. */
+  List<String> findMissing(List<String> paths);
+
+  /** The running primary as the source of a copy; it fails for any other server. */
+  DriverOperation.Source source(String database);
+
+  Optional<String> readPassword(String database);
+
+  /** Replaces configuration files, with the names of {@link Server#settings}. */
+  void writeSettings(String database, Map<String, NodeFile> files);
+
+  /** See {@link PostgresqlSetup#prepareHost}. */
+  void prepareHost(String database, List<String> addresses, long timeoutMillis, String password);
+
+  /** See {@link PostgresqlSetup#preparePrimary}. */
+  void preparePrimary(String database);
+
+  /**
+   * Begins to replace the data of a database that the cluster does not manage yet: stops the
+   * server, copies the source and follows it. The copy has no time limit, and ends with the
+   * session.
+   */
+  void startCopy(String database, DriverOperation.Source source);
+
+  /** Begins {@code ha replica copy}, for a database that the cluster manages. */
+  void startCopyByDaemon(String database);
+
+  /** Throws if the copy has failed. */
+  CopyProgress copyProgress(String database);
+}

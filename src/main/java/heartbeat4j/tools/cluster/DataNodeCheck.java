@@ -1,0 +1,119 @@
+package heartbeat4j.tools.cluster;
+
+import heartbeat4j.linux.database.PostgresqlSetup;
+import heartbeat4j.protocol.model.status.DatabaseStatus;
+import heartbeat4j.protocol.replication.model.DatabaseState.Data;
+import heartbeat4j.tools.remote.NodeException;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Collects what prevents the replication of a database on its nodes, with the remedies. */
+final class DataNodeCheck {
+  private final PostgresqlName database;
+  private final List<String> errors = new ArrayList<>();
+
+  DataNodeCheck(PostgresqlName database) {
+    this.database = database;
+  }
+
+  /** Call this first: the other checks need a cluster and an address on each node. */
+  void checkInstallation(DataNode node) {
+    PostgresqlSetup.Facts facts = node.facts();
+    if (!facts.installed()) {
+      add(
+          node,
+          ("PostgreSQL %1$d is not installed, and all nodes need the same major version; run"
+                  + " there: apt install postgresql-%1$d")
+              .formatted(database.version()));
+    } else if (!facts.configured()) {
+      add(
+          node,
+          "it has no PostgreSQL cluster %s; check the name with pg_lsclusters, or run there: %s"
+              .formatted(database.instance(), database.command("pg_createcluster")));
+    }
+    if (node.server().host().isEmpty()) {
+      add(
+          node,
+          "it has no IP address on the interface for replication, which by default is that of the"
+              + " first link in ha.cf; configure one");
+    }
+  }
+
+  /** Checks the node whose data is to become the replicated database. */
+  void checkSource(DataNode source, List<DataNode> replicas) {
+    PostgresqlSetup.Facts facts = source.facts();
+    String elsewhere = "; run the command on the node with the data";
+    if (facts.data() == Data.NONE) {
+      add(source, "its data directory " + facts.dataDirectory() + " is empty" + elsewhere);
+    } else if (facts.data() != Data.PRIMARY) {
+      String state = facts.data() == Data.REPLICA ? "is a replica" : "has damaged data";
+      add(source, "its PostgreSQL server " + state + elsewhere);
+    } else if (!facts.running()) {
+      add(
+          source,
+          "its PostgreSQL server is stopped; if this node has the data, run: %s start"
+              .formatted(database.command("pg_ctlcluster")));
+    } else if (!source.server().hasUserData()) {
+      replicas.stream()
+          .filter(it -> it.server().hasUserData() && !it.hasDatabaseOf(source))
+          .forEach(
+              it -> add(source, "it has no user databases, but " + it.name() + " has" + elsewhere));
+    }
+    checkManagement(source);
+    List<String> listened = ReplicaSettings.limitedAddresses(source.server());
+    if (!listened.isEmpty() && !listened.contains(source.address())) {
+      add(
+          source,
+          "replicas cannot reach it at %s; set listen_addresses = '*', and restart PostgreSQL"
+              .formatted(source.address()));
+    }
+  }
+
+  /** Checks a node that is to get a copy. */
+  void checkTarget(DataNode target, DataNode primary) {
+    checkManagement(target);
+    if (!target.server().architecture().equals(primary.server().architecture())) {
+      add(
+          target,
+          "its architecture is %s, but that of %s is %s; a replica needs the same one"
+              .formatted(
+                  target.server().architecture(), primary.name(), primary.server().architecture()));
+    }
+    long neededBytes = PostgresqlSetup.bytesForCopyOf(primary.facts().dataBytes());
+    if (target.facts().freeBytes() < neededBytes) {
+      add(
+          target,
+          "the copy needs %s next to %s, but only %s are free; make room there"
+              .formatted(
+                  DatabaseStatus.formatBytes(neededBytes),
+                  target.facts().dataDirectory(),
+                  DatabaseStatus.formatBytes(target.facts().freeBytes())));
+    }
+    ReplicaSettings settings = new ReplicaSettings(primary.server(), target.server());
+    for (String path : target.node().postgresql.findMissing(settings.requiredPaths())) {
+      add(target, "its PostgreSQL configuration will need " + path + "; install that file there");
+    }
+  }
+
+  private void checkManagement(DataNode node) {
+    for (String conflict : node.facts().conflicts()) {
+      add(node, conflict + "; end that first, because only the cluster may manage replication");
+    }
+    node.facts().obstacles().forEach(it -> add(node, it));
+  }
+
+  private void add(DataNode node, String finding) {
+    errors.add(node.name() + ": " + finding);
+  }
+
+  /** Reports all findings at once. */
+  void refuseIfAny() {
+    if (!errors.isEmpty()) {
+      throw refusal(String.join("\n", errors));
+    }
+  }
+
+  static NodeException refusal(String reason) {
+    return new NodeException(reason + "\nnothing was changed");
+  }
+}

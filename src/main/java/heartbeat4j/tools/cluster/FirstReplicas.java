@@ -1,0 +1,210 @@
+package heartbeat4j.tools.cluster;
+
+import static heartbeat4j.tools.cluster.DataNodeCheck.refusal;
+
+import heartbeat4j.config.ConfigFiles;
+import heartbeat4j.protocol.replication.model.DriverOperation;
+import heartbeat4j.tools.agent.NodeReplication;
+import heartbeat4j.tools.remote.NodeException;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Turns this node's running server into a replicated database. Until the last step, which adds it
+ * to haresources, no daemon touches a server or a record, so all earlier steps can be repeated.
+ */
+record FirstReplicas(
+    Coordinator coordinator, List<ClusterNode> nodes, DatabaseGroup group, boolean dryRun) {
+
+  void run() {
+    ReplicaSteps steps = inspect();
+    ConfigSource.all(coordinator).offerTo(nodes);
+    nodes.forEach(this::requireSameFiles);
+    Rollout rollout = editFiles();
+    printSteps(steps);
+    if (!confirm()) {
+      return;
+    }
+    steps.prepareHosts(group.layout().deadtimeMillis());
+    ClusterNode local = coordinator.local();
+    local.postgresql.preparePrimary(resource());
+    coordinator.print(local.name + ": created the replication role");
+    for (DataNode target : steps.targets()) {
+      target.node().postgresql.startCopy(resource(), local.postgresql.source(resource()));
+      target.awaitCopy(coordinator, steps.primary());
+    }
+    createRecord(steps);
+    rollOut(rollout);
+  }
+
+  /** Continues after an interruption of the last step, when all members have the record. */
+  void complete() {
+    if (nodes.stream()
+        .noneMatch(it -> ReplicatedDatabases.namedIn(it.loaded).contains(group.database()))) {
+      requireGroupHere();
+      // The record names this node, so its server must still be the primary.
+      var _ = coordinator.local().postgresql.source(resource());
+    }
+    ConfigSource.all(coordinator).offerTo(nodes);
+    Rollout rollout = editFiles();
+    coordinator.print("The replicas and the record exist; all nodes have yet to load the database");
+    rollout.printDifferences();
+    if (confirm()) {
+      rollOut(rollout);
+    }
+  }
+
+  private String resource() {
+    return group.database().resource();
+  }
+
+  private ReplicaSteps inspect() {
+    ClusterNode local = coordinator.local();
+    List<String> owners = group.line().owners();
+    if (owners.size() < 2 || !owners.contains(local.name)) {
+      throw refusal(
+          ("group %s can run only on %s; it needs this node and another one, so change its line"
+                  + " in haresources, or run the command on the node with the data")
+              .formatted(group.name(), String.join(", ", owners)));
+    }
+    DataNode primary = DataNode.inspect(local, group.database());
+    List<DataNode> replicas =
+        nodes.stream()
+            .filter(it -> owners.contains(it.name) && !it.equals(local))
+            .map(it -> DataNode.inspect(it, group.database()))
+            .toList();
+    DataNodeCheck check = new DataNodeCheck(group.database());
+    check.checkInstallation(primary);
+    replicas.forEach(check::checkInstallation);
+    check.refuseIfAny();
+    group.requireNoOtherManager(primary.facts().dataDirectory());
+    check.checkSource(primary, replicas);
+    check.refuseIfAny();
+    List<DataNode> targets = replicas.stream().filter(it -> !follows(it, primary)).toList();
+    targets.forEach(it -> check.checkTarget(it, primary));
+    check.refuseIfAny();
+    requireGroupHere();
+    return new ReplicaSteps(coordinator, primary, replicas, targets);
+  }
+
+  /** An interrupted command has made this copy, which need not be repeated. */
+  private boolean follows(DataNode replica, DataNode primary) {
+    return replica.facts().prepared()
+        && replica.hasDatabaseOf(primary)
+        && replica
+            .server()
+            .upstream()
+            .filter(it -> it.equals(primary.node().postgresql.source(resource()).address()))
+            .isPresent();
+  }
+
+  private void requireGroupHere() {
+    String owner = group.requireOwner(coordinator.local());
+    if (!owner.equals(coordinator.localName())) {
+      throw new NodeException(
+          ("group %1$s runs on %2$s, but the data is on %3$s; run ha move %1$s %3$s, and then this"
+                  + " command again")
+              .formatted(group.name(), owner, coordinator.localName()));
+    }
+  }
+
+  private void requireSameFiles(ClusterNode node) {
+    if (!node.changedFiles().isEmpty()) {
+      throw refusal(
+          "%s: its %s differs from that of %s; run ha apply on the node with the right file first"
+              .formatted(node.name, node.changedFiles().getFirst(), coordinator.localName()));
+    }
+  }
+
+  /** Sets and validates the wanted files. */
+  private Rollout editFiles() {
+    ClusterNode local = coordinator.local();
+    // The edit is not on this node's disk, so a rollback and an undo return to its present files.
+    coordinator.setSource(local, false);
+    nodes.forEach(it -> it.edit(ConfigFiles.HARESOURCES, group::addTo));
+    validate();
+    if (lacksMonitor(local)) {
+      String line = "monitor " + resource() + "\n";
+      nodes.forEach(
+          it ->
+              it.edit(ConfigFiles.HA_CF, text -> text + (text.endsWith("\n") ? "" : "\n") + line));
+      validate();
+    }
+    return new Rollout(coordinator, nodes);
+  }
+
+  /** Omits the warnings, because they include those that the steps will resolve. */
+  private void validate() {
+    for (ClusterNode node : nodes) {
+      List<String> errors = node.files.validate(node.wanted).errors();
+      if (!errors.isEmpty()) {
+        throw refusal(node.name + ": " + String.join("\n", errors));
+      }
+    }
+  }
+
+  private boolean lacksMonitor(ClusterNode node) {
+    return node.checks.compare(node.wanted, List.of()).added().stream()
+        .flatMap(List::stream)
+        .anyMatch(it -> it.resource().equals(resource()) && !it.monitored());
+  }
+
+  private void printSteps(ReplicaSteps steps) {
+    steps.printPreparation();
+    String local = coordinator.localName();
+    if (steps.primary().facts().restartNeeded()) {
+      steps.printStep(local, "RESTART PostgreSQL, which disconnects its clients");
+    }
+    steps.printStep(local, "create the replication role");
+    steps.printCopies();
+    String members = String.join(", ", nodes.stream().map(it -> it.name).toList());
+    steps.printStep(members, "store the record that names " + local + " as primary");
+    steps.printStep(
+        members,
+        "add %s to group %s, with a monitor; the database keeps running"
+            .formatted(resource(), group.name()));
+    steps.printWarnings();
+  }
+
+  private boolean confirm() {
+    if (dryRun) {
+      coordinator.print("Dry run: nothing was changed");
+      return false;
+    }
+    coordinator.confirm();
+    return true;
+  }
+
+  /** The copies may have taken hours, so the group and the server are examined again. */
+  private void createRecord(ReplicaSteps steps) {
+    requireGroupHere();
+    ClusterNode local = coordinator.local();
+    DriverOperation.Source source = local.postgresql.source(resource());
+    if (!source.systemId().equals(steps.primary().facts().systemId())) {
+      throw local.failure("its data has been replaced meanwhile; run the command again");
+    }
+    SecureRandom random = new SecureRandom();
+    Map<String, Long> voters = new TreeMap<>();
+    nodes.forEach(it -> voters.put(it.name, random.nextLong(1, Long.MAX_VALUE)));
+    NodeReplication.Initial initial =
+        new NodeReplication.Initial(
+            local.name,
+            source.address(),
+            source.systemId(),
+            source.position(),
+            steps.names(),
+            voters,
+            System.currentTimeMillis());
+    for (ClusterNode node : nodes) {
+      node.replication.createRecord(resource(), initial);
+      coordinator.print(node.name + ": stored the record");
+    }
+  }
+
+  private void rollOut(Rollout rollout) {
+    rollout.run();
+    new Convergence(coordinator, nodes).awaitReplicationOf(resource());
+  }
+}

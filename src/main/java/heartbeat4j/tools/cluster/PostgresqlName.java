@@ -1,0 +1,52 @@
+package heartbeat4j.tools.cluster;
+
+import heartbeat4j.protocol.model.resource.Resource;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** A PostgreSQL cluster in Debian's layout, in the spellings that the commands need. */
+record PostgresqlName(int version, String cluster) {
+  private static final Pattern NAME =
+      Pattern.compile("(?:primary::)?postgresql::([1-9]\\d{0,2})/(\\w[\\w.-]*)");
+
+  /** Accepts the resource, also without its prefix {@code primary::}. */
+  static Optional<PostgresqlName> parse(String text) {
+    Matcher name = NAME.matcher(text);
+    return name.matches()
+        ? Optional.of(new PostgresqlName(Integer.parseInt(name.group(1)), name.group(2)))
+        : Optional.empty();
+  }
+
+  /** Empty for a resource of haresources that is no database. */
+  static Optional<PostgresqlName> ofResource(String text) {
+    return parse(text).filter(it -> it.resource().equals(text));
+  }
+
+  String resource() {
+    return "primary::" + argument();
+  }
+
+  String initCommand() {
+    return "ha replica init " + argument();
+  }
+
+  private String argument() {
+    return "postgresql::" + instance();
+  }
+
+  String instance() {
+    return version + "/" + cluster;
+  }
+
+  /** The command line of one of Debian's programs, such as {@code pg_ctlcluster}. */
+  String command(String program) {
+    return program + " " + version + " " + cluster;
+  }
+
+  /** Whether this other resource starts the same server: its unit, or that of all clusters. */
+  boolean isStartedBy(Resource other) {
+    String unit = other.script().replaceFirst("\\.service$", "");
+    return unit.equals("postgresql") || unit.equals("postgresql@" + version + "-" + cluster);
+  }
+}

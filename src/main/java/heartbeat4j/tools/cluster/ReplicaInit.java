@@ -1,0 +1,135 @@
+package heartbeat4j.tools.cluster;
+
+import static heartbeat4j.tools.cluster.DataNodeCheck.refusal;
+
+import heartbeat4j.linux.database.PostgresqlSetup;
+import heartbeat4j.tools.agent.DaemonView;
+import heartbeat4j.tools.agent.NodeFile;
+import heartbeat4j.tools.agent.NodeReplication;
+import heartbeat4j.tools.remote.NodeException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Checks the cluster for {@code ha replica init}, and finds out how far the database has got: it is
+ * in no haresources, in some after an interruption, or in all.
+ */
+record ReplicaInit(
+    Coordinator coordinator, PostgresqlName database, Optional<String> group, boolean dryRun) {
+
+  void run() {
+    if (database.version() < PostgresqlSetup.VERSION_MIN) {
+      throw refusal(
+          "replication needs PostgreSQL %d or newer; upgrade the database with pg_upgradecluster"
+              .formatted(PostgresqlSetup.VERSION_MIN));
+    }
+    List<String> members = coordinator.members();
+    List<ClusterNode> nodes = coordinator.lockAll(members);
+    nodes.forEach(it -> requireReady(it, members));
+    ConfigSource.requireSameMembers(nodes, members, Set.of());
+    NodeReplication.Layout layout = coordinator.local().replication.layout();
+    requireMajority(layout, members);
+    DatabaseGroup chosen = DatabaseGroup.choose(layout, database, group);
+    if (nodes.stream().allMatch(it -> lists(it.present) && lists(it.loaded))) {
+      nodes.forEach(ReplicaInit::requireNoChange);
+      new ReplicaAddition(coordinator, nodes, chosen, dryRun).run();
+      return;
+    }
+    FirstReplicas setup = new FirstReplicas(coordinator, nodes, chosen, dryRun);
+    if (nodes.stream().anyMatch(it -> lists(it.present) || lists(it.loaded))) {
+      requireInterruptedSetup(nodes);
+      setup.complete();
+    } else {
+      nodes.forEach(ReplicaInit::requireNoChange);
+      setup.run();
+    }
+  }
+
+  private static void requireReady(ClusterNode node, List<String> members) {
+    if (node.daemon.isEmpty()) {
+      throw refusal(node.name + ": heartbeat is not running; start it there");
+    }
+    requireThisRelease(node);
+    DaemonView view = node.daemon.get();
+    for (String peer : members) {
+      if (!peer.equals(node.name)
+          && view.members().contains(peer)
+          && !view.silentMillis().containsKey(peer)) {
+        throw refusal("%s: it has no heartbeats from %s; see ha status".formatted(node.name, peer));
+      }
+    }
+    if (view.maintenance()) {
+      throw refusal("the cluster is in maintenance; end that first, as ha status shows");
+    }
+  }
+
+  private static void requireThisRelease(ClusterNode node) {
+    boolean restarted;
+    try {
+      restarted = node.control.runsInstalledVersion();
+    } catch (NodeException e) {
+      if (e.kind() != NodeException.Kind.REFUSED) {
+        throw e;
+      }
+      throw refusal(node.name + ": it has a version before 4.4.0; upgrade heartbeat4j there");
+    }
+    if (!restarted) {
+      throw refusal(
+          node.name + ": its daemon is not of the installed version; run ha restart there");
+    }
+  }
+
+  private static void requireMajority(NodeReplication.Layout layout, List<String> members) {
+    if (members.size() < 3) {
+      throw refusal(
+          "replication needs three members, of which a majority records who has the newest data;"
+              + " add a witness with ha node add NAME --witness");
+    }
+    if (!layout.needsMajority()) {
+      throw refusal("replication needs a quorum; remove quorum off from ha.cf, and run ha apply");
+    }
+  }
+
+  private boolean lists(Map<String, NodeFile> files) {
+    return ReplicatedDatabases.namedIn(files).contains(database);
+  }
+
+  private static void requireNoChange(ClusterNode node) {
+    DaemonView view = node.daemon.orElseThrow();
+    if (!node.hasTextsOf(node.loaded) || view.outdated()) {
+      throw refusal(node.name + ": its daemon has not loaded the latest files; run ha apply first");
+    }
+    if (!view.differences().isEmpty()) {
+      throw refusal(
+          "%s: a change is unfinished: %s; see ha status"
+              .formatted(node.name, view.differences().getFirst()));
+    }
+  }
+
+  /** Anything else is an edit by hand, and no record may be written while that exists. */
+  private void requireInterruptedSetup(List<ClusterNode> nodes) {
+    String local = coordinator.localName();
+    List<Optional<NodeReplication.Stored>> records =
+        nodes.stream().map(it -> it.replication.readRecord(database.resource())).toList();
+    boolean inUse = nodes.stream().anyMatch(it -> lists(it.loaded));
+    if (inUse && !nodes.stream().allMatch(it -> lists(it.present))) {
+      throw refusal(
+          "only some nodes have %s in haresources; run ha apply on a node with the right file"
+              .formatted(database.resource()));
+    }
+    if (!records.stream()
+        .allMatch(
+            it ->
+                it.filter(one -> inUse || (one.unused() && one.primary().equals(local)))
+                    .isPresent())) {
+      List<String> edited =
+          nodes.stream().filter(it -> lists(it.present)).map(it -> it.name).toList();
+      throw refusal(
+          ("%s: haresources has %s, which has not been set up; remove it there, run ha apply, and"
+                  + " run this command again")
+              .formatted(String.join(", ", edited), database.resource()));
+    }
+  }
+}

@@ -1,0 +1,110 @@
+package heartbeat4j.tools.cluster;
+
+import heartbeat4j.linux.database.PostgresqlSetup;
+import heartbeat4j.protocol.model.status.DatabaseStatus;
+import heartbeat4j.protocol.replication.model.DatabaseState.Data;
+import heartbeat4j.tools.agent.NodeFile;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * The steps that the first replicas of a database and later ones have in common.
+ *
+ * @param replicas all other data nodes
+ * @param targets those among them that get a copy
+ */
+record ReplicaSteps(
+    Coordinator coordinator, DataNode primary, List<DataNode> replicas, List<DataNode> targets) {
+
+  List<DataNode> all() {
+    return Stream.concat(Stream.of(primary), replicas.stream()).toList();
+  }
+
+  List<String> names() {
+    return all().stream().map(DataNode::name).toList();
+  }
+
+  void printPreparation() {
+    coordinator.print("\nSteps:");
+    for (DataNode target : targets) {
+      Map<String, NodeFile> copies = settingsOf(target).copies();
+      if (!copies.isEmpty()) {
+        printStep(
+            target.name(),
+            "replace the package's defaults by these files of %s: %s"
+                .formatted(primary.name(), String.join(", ", copies.keySet())));
+      }
+    }
+    printStep(
+        String.join(", ", names()),
+        "write the settings, access rules and password for replication");
+    printStep(
+        String.join(", ", names()),
+        "let PostgreSQL listen on the network, and disable its start at boot");
+  }
+
+  void printCopies() {
+    for (DataNode target : targets) {
+      String rename =
+          target.facts().data() == Data.NONE
+              ? ""
+              : ", rename " + target.facts().dataDirectory() + " to keep it";
+      printStep(
+          target.name(),
+          "stop PostgreSQL, copy %s from %s%s, and start the copy as a replica"
+              .formatted(
+                  DatabaseStatus.formatBytes(primary.facts().dataBytes()), primary.name(), rename));
+    }
+  }
+
+  void printStep(String nodes, String step) {
+    coordinator.print("  " + nodes + ": " + step);
+  }
+
+  void printWarnings() {
+    for (DataNode target : targets) {
+      if (target.server().hasUserData()) {
+        coordinator.print(
+            ("warning: %s: %s HOLDS USER DATABASES; after this command, that node serves only the"
+                    + " data of %s")
+                .formatted(target.name(), target.facts().dataDirectory(), primary.name()));
+      }
+      for (String difference : settingsOf(target).describeDifferences()) {
+        coordinator.print(
+            "warning: %s: after a failover, its own lines (-) apply instead of %s's (+) in %s"
+                .formatted(target.name(), primary.name(), difference));
+      }
+    }
+    if (!ReplicaSettings.limitedAddresses(primary.server()).isEmpty()) {
+      coordinator.print(
+          "warning: a replica that is promoted does not listen on the virtual IP; set"
+              + " listen_addresses = '*' on all nodes");
+    }
+    if (primary.facts().archiving()) {
+      coordinator.print(
+          "warning: a failover can leave a gap in the WAL archive; set archive_mode = always on"
+              + " all nodes");
+    }
+    coordinator.print("");
+  }
+
+  private ReplicaSettings settingsOf(DataNode target) {
+    return new ReplicaSettings(primary.server(), target.server());
+  }
+
+  /** The primary comes first, so that a repeated command finds the password there. */
+  void prepareHosts(long deadtimeMillis) {
+    String database = primary.database().resource();
+    String password =
+        primary.node().postgresql.readPassword(database).orElseGet(PostgresqlSetup::newPassword);
+    List<String> addresses = all().stream().map(DataNode::address).toList();
+    for (DataNode node : all()) {
+      if (targets.contains(node)) {
+        node.node().postgresql.writeSettings(database, settingsOf(node).copies());
+      }
+      node.node().postgresql.prepareHost(database, addresses, 2 * deadtimeMillis, password);
+      coordinator.print(node.name() + ": prepared PostgreSQL");
+    }
+  }
+}

@@ -1,0 +1,151 @@
+package heartbeat4j.tools.cluster;
+
+import heartbeat4j.linux.database.PostgresqlSetup;
+import heartbeat4j.protocol.replication.model.DatabaseState.Data;
+import heartbeat4j.protocol.replication.model.DriverOperation;
+import heartbeat4j.protocol.replication.model.LogPosition;
+import heartbeat4j.tools.agent.NodeFile;
+import heartbeat4j.tools.agent.NodePostgresql;
+import heartbeat4j.tools.remote.NodeException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** A PostgreSQL cluster that, by default, is as the package leaves it: running and without data. */
+final class MockPostgresql implements NodePostgresql {
+  static final LogPosition POSITION = new LogPosition(1, 0x3000148);
+  static final String DATA_DIRECTORY = "/var/lib/postgresql/15/main";
+  static final long DATA_BYTES = 10L << 30;
+
+  boolean installed = true;
+  boolean configured = true;
+  boolean running = true;
+  Data data = Data.PRIMARY;
+  Optional<String> copiedSystemId = Optional.empty();
+  boolean hasUserData;
+  long freeBytes = 2 * DATA_BYTES;
+  String architecture = "amd64";
+  List<String> conflicts = List.of();
+  List<String> missingPaths = List.of();
+  Optional<String> password = Optional.empty();
+  Optional<String> upstream = Optional.empty();
+  final Map<String, NodeFile> settings = new TreeMap<>();
+
+  /** A copy ends at the poll with this number. */
+  int copyPolls = 1;
+
+  Runnable duringCopy = () -> {};
+  private int polls;
+  private boolean restarted;
+  private final InProcessCluster.Host host;
+  private final List<String> events;
+
+  MockPostgresql(InProcessCluster.Host host, List<String> events) {
+    this.host = host;
+    this.events = events;
+    append("postgresql.conf", "data_directory = '" + DATA_DIRECTORY + "'\nmax_connections = 100");
+    append("pg_hba.conf", "local   all   postgres   peer");
+  }
+
+  void append(String file, String line) {
+    settings.put(file, NodeFile.of(read(file) + line + "\n", "rw-r-----"));
+  }
+
+  String read(String file) {
+    return settings.getOrDefault(file, NodeFile.MISSING).text();
+  }
+
+  private String systemId() {
+    return copiedSystemId.orElse(host.address.replace(".", ""));
+  }
+
+  @Override
+  public Server inspectServer(String database) {
+    PostgresqlSetup.Facts facts =
+        new PostgresqlSetup.Facts(
+            installed,
+            configured,
+            15,
+            running,
+            data,
+            systemId(),
+            DATA_DIRECTORY,
+            DATA_BYTES,
+            freeBytes,
+            5432,
+            !restarted,
+            false,
+            password.isPresent(),
+            conflicts,
+            List.of());
+    return new Server(
+        facts, architecture, hasUserData, Optional.of(host.address), settings, upstream);
+  }
+
+  @Override
+  public List<String> findMissing(List<String> paths) {
+    return paths.stream().filter(missingPaths::contains).toList();
+  }
+
+  @Override
+  public DriverOperation.Source source(String database) {
+    return new DriverOperation.Source(host.address + ":5432", systemId(), POSITION);
+  }
+
+  @Override
+  public Optional<String> readPassword(String database) {
+    return password;
+  }
+
+  @Override
+  public void writeSettings(String database, Map<String, NodeFile> files) {
+    settings.putAll(files);
+  }
+
+  @Override
+  public void prepareHost(
+      String database, List<String> addresses, long timeoutMillis, String newPassword) {
+    password = Optional.of(newPassword);
+    append(
+        "pg_hba.conf",
+        addresses.stream()
+            .map(
+                it -> "host replication %s %s/32 scram-sha-256".formatted(PostgresqlSetup.ROLE, it))
+            .collect(Collectors.joining("\n")));
+    events.add("prepare " + host.name);
+  }
+
+  @Override
+  public void preparePrimary(String database) {
+    restarted = true;
+    events.add("create role on " + host.name);
+  }
+
+  @Override
+  public void startCopy(String database, DriverOperation.Source source) {
+    events.add("copy to " + host.name);
+    polls = 0;
+    data = Data.REPLICA;
+    copiedSystemId = Optional.of(source.systemId());
+    upstream = Optional.of(source.address());
+  }
+
+  @Override
+  public void startCopyByDaemon(String database) {
+    if (password.isEmpty()) {
+      throw new NodeException("no password");
+    }
+    events.add("daemon copies to " + host.name);
+    polls = 0;
+  }
+
+  @Override
+  public CopyProgress copyProgress(String database) {
+    duringCopy.run();
+    polls++;
+    return new CopyProgress(
+        DATA_BYTES / copyPolls * polls, Optional.of("").filter(_ -> polls == copyPolls));
+  }
+}
