@@ -38,7 +38,7 @@ final class LossAcceptance implements RequestTask {
     if (refusal.isPresent()) {
       return Ending.failed(refusal.get());
     }
-    proposal = observed.map(it -> context.register().propose(new NewLineage(it.state())));
+    proposal = observed.map(it -> context.register().propose(new NewLineage(it)));
     return Optional.empty();
   }
 
@@ -51,6 +51,9 @@ final class LossAcceptance implements RequestTask {
       return Optional.of("the local server does not answer");
     }
     boolean lost = context.register().isMajorityLost();
+    if (!lost && !context.register().isMajorityReporting()) {
+      return Optional.of("no majority of the members is online");
+    }
     for (var report : context.peers().all().entrySet()) {
       NodeName node = report.getKey();
       if (context.peers().runsAsPrimary(node)) {
@@ -74,7 +77,7 @@ final class LossAcceptance implements RequestTask {
 
   private Optional<Ending> onResult(ReplicationRecord record) {
     if (!record.primary().equals(context.self()) || record.lineage().number() <= shownVersion) {
-      return Ending.failed("the record has changed meanwhile; look at ha replica again");
+      return Ending.failed("the situation has changed meanwhile; check it with ha replica");
     }
     context.log(
         Notice.Level.WARN,
@@ -83,26 +86,31 @@ final class LossAcceptance implements RequestTask {
     return Ending.succeeded("");
   }
 
+  /** Tests the refusals again, because a node with all commits may return while this waits. */
   private final class NewLineage implements RecordChange {
-    private final DatabaseState state;
+    private final ServerInspection observed;
 
-    NewLineage(DatabaseState state) {
-      this.state = state;
+    NewLineage(ServerInspection observed) {
+      this.observed = observed;
     }
 
     @Override
     public ReplicationRecord applyTo(ReplicationRecord base) {
-      return base.version() == shownVersion ? createRecord(base.version(), base.voters()) : base;
+      return base.version() == shownVersion && findRefusal(observed).isEmpty()
+          ? createRecord(base.version(), base.voters())
+          : base;
     }
 
     @Override
     public Optional<ReplicationRecord> replaceLost(
         Optional<ReplicationRecord> newest, Voters voters) {
       long version = newest.map(ReplicationRecord::version).orElse(0L);
-      return Optional.of(createRecord(Math.max(version, shownVersion), voters));
+      return Optional.of(createRecord(Math.max(version, shownVersion), voters))
+          .filter(_ -> findRefusal(observed).isEmpty());
     }
 
     private ReplicationRecord createRecord(long lastVersion, Voters voters) {
+      DatabaseState state = observed.state();
       // Members may still remember the floor of a lineage whose record is lost.
       long version = Math.max(lastVersion, context.peers().floorLineage()) + 1;
       return new ReplicationRecord(

@@ -131,6 +131,10 @@ final class PrimaryStart implements RequestTask {
       propose(now, RecordChange.READ);
       return Optional.empty();
     }
+    if (calls.isEmpty() && runsWithoutItsReplica(state)) {
+      propose(now, context::withoutReplica);
+      return Optional.empty();
+    }
     if (runOnce(new DriverOperation.Require(requirement())) || !verified) {
       return Optional.empty();
     }
@@ -138,6 +142,12 @@ final class PrimaryStart implements RequestTask {
       return startServer();
     }
     return state.activity() == Activity.READY ? Ending.succeeded("") : Optional.empty();
+  }
+
+  /** Restoring the requirement would hide that the named replica may lack commits. */
+  private boolean runsWithoutItsReplica(DatabaseState state) {
+    return confirmed.orElseThrow().replica().isPresent()
+        && state.primary().filter(it -> !it.requirement().equals(requirement())).isPresent();
   }
 
   private Requirement requirement() {

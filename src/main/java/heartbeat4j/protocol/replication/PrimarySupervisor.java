@@ -110,7 +110,7 @@ final class PrimarySupervisor {
         findBreach(primary, node).or(() -> findReasonToGiveUp(primary, record, node));
     if (reason.isPresent()) {
       context.log(Notice.Level.WARN, "giving up the synchronous replica " + node, reason.get());
-      propose(this::withoutReplica);
+      propose(context::withoutReplica);
       return;
     }
     primary
@@ -119,12 +119,6 @@ final class PrimarySupervisor {
         .filter(it -> it.offset() > 0 && state.logEnd().hasReached(it))
         .ifPresent(it -> context.peers().raiseFloor(record.lineage().number(), it));
     enforce(now, new Requirement.Replica(node), primary);
-  }
-
-  private ReplicationRecord withoutReplica(ReplicationRecord base) {
-    return base.primary().equals(context.self()) && base.replica().isPresent()
-        ? base.withReplica(Optional.empty(), context.wallSeconds())
-        : base;
   }
 
   /** Why the named replica may lack an acknowledged commit. */

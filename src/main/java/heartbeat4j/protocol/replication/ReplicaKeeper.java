@@ -21,6 +21,12 @@ final class ReplicaKeeper {
   private static final Duration PAUSE = Duration.ofSeconds(1);
 
   private static final int PAUSE_DOUBLINGS_MAX = 3;
+
+  /**
+   * After a rewind that is impossible. Each attempt interrupts the admission of another replica.
+   */
+  private static final Duration REWIND_RETRY = Duration.ofMinutes(10);
+
   private static final Duration POLL = Duration.ofMillis(200);
 
   private final ReplicationContext context;
@@ -142,6 +148,9 @@ final class ReplicaKeeper {
     } else {
       recordFailure(outcome);
       endCycle(now);
+      if (outcome instanceof DriverOperation.Outcome.NeedsCopy) {
+        resumeAt = now.plus(REWIND_RETRY);
+      }
     }
   }
 

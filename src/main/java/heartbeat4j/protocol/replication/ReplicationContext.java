@@ -11,6 +11,7 @@ import heartbeat4j.protocol.replication.model.StoredCopy;
 import heartbeat4j.protocol.replication.register.Register;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /** What all rules of one database share: the settings, the record, the server and the reports. */
@@ -58,6 +59,13 @@ final class ReplicationContext {
 
   long wallSeconds() {
     return wallSeconds.getAsLong();
+  }
+
+  /** The change with which a primary gives up its replica. */
+  ReplicationRecord withoutReplica(ReplicationRecord base) {
+    return base.primary().equals(self()) && base.replica().isPresent()
+        ? base.withReplica(Optional.empty(), wallSeconds())
+        : base;
   }
 
   /** The primary that the record names, as the source of a rewind or copy. */

@@ -254,8 +254,11 @@ public final class Register {
 
   /** Whether all members report, and their copies can never form a majority again. */
   public boolean isMajorityLost() {
-    return copies.ids().keySet().containsAll(members)
-        && bestKnown().filter(it -> it.voters().isMajority(copies.ids())).isEmpty();
+    return copies.ids().keySet().containsAll(members) && !isMajorityReporting();
+  }
+
+  public boolean isMajorityReporting() {
+    return bestKnown().filter(it -> it.voters().isMajority(copies.ids())).isPresent();
   }
 
   /** The reporting members that do not count as a voter with the chosen record. */
