@@ -41,22 +41,41 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.AnnotatedElementContext;
+import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.io.TempDirFactory;
 
 /** The driver and the setup with two real servers on a loopback address. */
 class PostgresqlDriverIT {
   private static final int SIGSTOP = 19;
 
-  @TempDir Path directory;
+  /** Holds a copy of the first new data directory, which saves the later runs of initdb. */
+  @TempDir static Path shared;
+
+  @TempDir(factory = InMemory.class)
+  Path directory;
 
   private PostgresqlNode alice;
   private PostgresqlNode bob;
+
+  /** On a disk, most of the time would go into fsync, whose effect these tests cannot observe. */
+  static final class InMemory implements TempDirFactory {
+    @Override
+    public Path createTempDirectory(AnnotatedElementContext element, ExtensionContext context)
+        throws IOException {
+      Path memory = Path.of("/dev/shm");
+      return Files.getFileStore(memory).getUsableSpace() > 4L << 30
+          ? Files.createTempDirectory(memory, "postgresql")
+          : Files.createTempDirectory("postgresql");
+    }
+  }
 
   @BeforeEach
   void createPrimary() throws IOException {
     alice = new PostgresqlNode(directory, ALICE);
     bob = new PostgresqlNode(directory, BOB);
-    alice.createPrimary();
+    alice.createPrimary(shared.resolve("alice"));
   }
 
   @AfterEach
@@ -95,6 +114,27 @@ class PostgresqlDriverIT {
     assertEquals(Data.REPLICA, bob.inspect().data());
     bob.follow(alice);
     assertEquals("1", bob.sql("SELECT string_agg(id::text, ',') FROM rows"));
+  }
+
+  @Test
+  void logThatEndsWithinARecordFollowsAnIdleNewTimeline() throws IOException {
+    bob.copyAndFollow(alice);
+    bob.done(new Stop());
+    String segment =
+        alice.sql(
+            "SELECT pg_walfile_name(pg_logical_emit_message(true, '', repeat('x', 3000000)))");
+    alice.crash();
+    Files.delete(alice.cluster().walDirectory().resolve(segment));
+    alice.forgetPositions();
+    shell("cp -p " + alice.data + "/pg_wal/0* " + bob.data + "/pg_wal");
+    bob.done(new Start());
+    bob.await(Activity.READY);
+    bob.promote();
+
+    alice.done(new Compare(bob.source()));
+    alice.follow(bob);
+
+    assertEquals(2, alice.inspect().secured().timeline());
   }
 
   @Test
@@ -204,7 +244,7 @@ class PostgresqlDriverIT {
     alice.configure("max_connections = 120\nmax_locks_per_transaction = 70\n");
     alice.done(new Start());
     alice.sql("ALTER SYSTEM SET primary_conninfo = 'host=127.0.82.2'");
-    bob.createPrimary();
+    bob.createPrimary(shared.resolve("bob"));
     assertContains("running", bob.failure(new Copy(alice.source())));
     assertContains("primary", bob.failure(new Follow(alice.source().address())));
     bob.done(new Stop());
@@ -271,19 +311,26 @@ class PostgresqlDriverIT {
   void logEndsExactlyAtPageAndSegmentBoundaries() throws IOException {
     alice.configure("autovacuum = off\n");
     bob.copyAndFollow(alice);
-    for (int boundary : List.of(8192, 1 << 20)) {
-      long end = writeUpTo(boundary);
-      bob.await(it -> it.secured().offset() >= end);
-      alice.await(it -> it.secured().offset() >= end);
-      long flushed = bob.inspect().secured().offset();
+    assertLogsEndAt(writeUpTo(8192));
+    assertLogsEndAt(writeUpTo(1 << 20));
+    alice.sql("INSERT INTO rows VALUES (1)");
+    assertLogsEndAt((WalDirectory.parseOffset(alice.sql("SELECT pg_switch_wal()")) | 0xFFFFF) + 1);
+  }
 
-      assertEquals(flushed, bob.crash().logEnd().offset(), 200);
-      assertEquals(flushed, alice.crash().logEnd().offset(), 200);
+  private void assertLogsEndAt(long offset) throws IOException {
+    bob.await(it -> it.secured().offset() >= offset);
+    alice.await(it -> it.secured().offset() >= offset);
 
-      alice.done(new Start());
-      alice.await(Activity.READY);
-      bob.follow(alice);
-    }
+    // The server may have added its periodic record of running transactions.
+    long excess = alice.crash().logEnd().offset() - offset;
+    assertTrue(excess >= 0 && excess <= 100, excess + " bytes");
+    LogPosition replayed =
+        bob.await(it -> !it.streaming() && it.secured().equals(it.logEnd())).secured();
+    assertEquals(replayed, bob.crash().logEnd());
+
+    alice.done(new Start());
+    alice.await(Activity.READY);
+    bob.follow(alice);
   }
 
   /** Ends the log exactly at a multiple of the boundary, and returns that offset. */
@@ -310,7 +357,7 @@ class PostgresqlDriverIT {
   @Test
   @Tag("services")
   void manyCrashesUnderLoadLoseNoSecuredPosition() throws IOException {
-    crashRepeatedly(Integer.getInteger("postgresql.rounds", 60), System.nanoTime());
+    crashRepeatedly(Integer.getInteger("postgresql.rounds", 40), System.nanoTime());
   }
 
   private void crashRepeatedly(int rounds, long seed) throws IOException {

@@ -110,12 +110,17 @@ final class PostgresqlNode implements AutoCloseable {
   }
 
   /** Small segments make their boundaries frequent. */
-  void createPrimary() throws IOException {
-    ProgramErrors.outputOf(
-        "initdb",
-        cluster()
-            .program("initdb", "--no-sync", "--wal-segsize=1", "-D", data.toString())
-            .run(TIMEOUT));
+  void createPrimary(Path template) throws IOException {
+    if (Files.exists(template)) {
+      shell("cp -a " + template + " " + data);
+    } else {
+      ProgramErrors.outputOf(
+          "initdb",
+          cluster()
+              .program("initdb", "--no-sync", "--wal-segsize=1", "-D", data.toString())
+              .run(TIMEOUT));
+      shell("cp -a " + data + " " + template);
+    }
     setup.preparePrimary();
     sql("CREATE TABLE rows (id int)");
   }

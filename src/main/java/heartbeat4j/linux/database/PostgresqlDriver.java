@@ -122,16 +122,35 @@ final class PostgresqlDriver implements DatabaseDriver {
     if (running && data == Data.PRIMARY) {
       throw new IOException("the server runs as a primary");
     }
+    boolean stuck = running && awaitsRestOfRecord(cluster, address, self);
     ManagedSettings settings = new ManagedSettings(cluster);
     settings.follow(address, self);
     if (data == Data.PRIMARY) {
       cluster.write(cluster.standbySignal(), "", PostgresqlCluster.PRIVATE_MODE);
     }
-    if (running && settings.raiseLimits(ControlData.require(cluster))) {
+    if (stuck || (running && settings.raiseLimits(ControlData.require(cluster)))) {
       control.stop(cluster);
     }
     control.reload(cluster);
     control.start(cluster);
+  }
+
+  /**
+   * Whether a replica has received only a part of its former upstream's last record. It then needs
+   * a restart; see {@link WalDirectory#discardIncompleteRecord}.
+   */
+  private boolean awaitsRestOfRecord(PostgresqlCluster cluster, String address, NodeName self)
+      throws IOException {
+    String conninfo = cluster.config().value("primary_conninfo").orElse("");
+    Optional<Postmaster> postmaster = control.find(cluster).filter(Postmaster::ready);
+    return !ConnectionStrings.addressOf(conninfo, instance, self).equals(address)
+        && postmaster.isPresent()
+        && monitor.read(cluster, postmaster.get()) instanceof ServerMonitor.Reading.Answered answer
+        && !answer.secured().equals(answer.logEnd())
+        && new WalDirectory(cluster)
+            .findEnd()
+            .filter(end -> !end.hasReached(answer.logEnd()))
+            .isPresent();
   }
 
   /**

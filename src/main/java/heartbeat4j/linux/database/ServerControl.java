@@ -69,12 +69,13 @@ final class ServerControl {
     if (find(cluster).isPresent()) {
       return;
     }
-    if (requireUsable(cluster) == Data.REPLICA) {
-      new ManagedSettings(cluster).raiseLimits(ControlData.require(cluster));
+    Data data = requireUsable(cluster);
+    removeLeftovers(cluster);
+    if (data == Data.REPLICA) {
+      prepareReplica(cluster);
     } else {
       new ManagedSettings(cluster).removeLimits();
     }
-    removeLeftovers(cluster);
     awaitUnitCleanup();
     PostgresqlInstance instance = cluster.instance();
     long logStart = Files.exists(instance.logFile()) ? Files.size(instance.logFile()) : 0;
@@ -89,6 +90,16 @@ final class ServerControl {
     } finally {
       // The server has a session of its own, and a job of systemd continues without its client.
       HelperProcess.kill(launcher);
+    }
+  }
+
+  private static void prepareReplica(PostgresqlCluster cluster) throws IOException {
+    ControlData control = ControlData.require(cluster);
+    new ManagedSettings(cluster).raiseLimits(control);
+    // The log of a cleanly stopped primary is complete, and that of a new copy is its source's.
+    if ((control.wasReplica() || !control.wasShutDownCleanly())
+        && !PathStamp.exists(cluster.backupLabel())) {
+      new WalDirectory(cluster).discardIncompleteRecord();
     }
   }
 

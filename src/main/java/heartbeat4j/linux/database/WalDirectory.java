@@ -1,11 +1,15 @@
 package heartbeat4j.linux.database;
 
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+import static java.nio.file.StandardOpenOption.WRITE;
+
 import heartbeat4j.linux.HelperProcess;
 import heartbeat4j.protocol.replication.model.LogPosition;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -61,6 +65,26 @@ final class WalDirectory {
       }
     }
     return Optional.empty();
+  }
+
+  /**
+   * Clears the length of the incomplete record, if any, with which a stopped replica's log ends. A
+   * replica that has read its beginning waits for the rest, which a new timeline never delivers.
+   * Without the length, it requests the log from the start of that record.
+   */
+  void discardIncompleteRecord() throws IOException {
+    LogPosition end = findEnd().orElse(LogPosition.NONE);
+    for (Segment segment : listSegments().getOrDefault(end.timeline(), List.of())) {
+      if (segment.start <= end.offset() && end.offset() < segment.end) {
+        long position = end.offset() - segment.start;
+        if (position % PAGE_BYTES == 0) {
+          position += position == 0 ? SEGMENT_HEADER_BYTES : PAGE_HEADER_BYTES;
+        }
+        try (FileChannel file = FileChannel.open(segment.file, WRITE, NOFOLLOW_LINKS)) {
+          file.write(ByteBuffer.allocate(Integer.BYTES), position);
+        }
+      }
+    }
   }
 
   TimelineHistory history(long timeline) throws IOException {

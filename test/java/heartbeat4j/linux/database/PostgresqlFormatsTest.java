@@ -1,0 +1,215 @@
+package heartbeat4j.linux.database;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.replication.model.DatabaseState;
+import heartbeat4j.protocol.replication.model.DriverOperation.Outcome;
+import heartbeat4j.protocol.replication.model.LogPosition;
+import heartbeat4j.protocol.replication.model.Requirement;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The files and the output of PostgreSQL that the driver reads and writes. */
+class PostgresqlFormatsTest {
+  private static final NodeName ALICE = new NodeName("alice");
+  private static final NodeName BOB = new NodeName("bob");
+  private static final PostgresqlInstance INSTANCE = PostgresqlInstance.parse("15/main");
+  private static final TimelineHistory FIRST = TimelineHistory.parse("");
+
+  @TempDir Path directory;
+
+  @Test
+  void lastAssignmentWinsAcrossIncludesAndAlterSystem() throws IOException {
+    Files.createDirectories(directory.resolve("conf.d"));
+    Files.writeString(directory.resolve("conf.d/b.conf"), "Port 5434 # comment\nfsync=off\n");
+    Files.writeString(directory.resolve("conf.d/a.conf"), "port = 5433\n");
+    Files.writeString(directory.resolve("conf.d/c.conf.new"), "port = 1\n");
+    Files.writeString(directory.resolve("postgresql.auto.conf"), "fsync = 'on'\n");
+
+    PostgresqlConfig config =
+        config("data_directory = '" + directory + "'\n#port = 2\ninclude_dir 'conf.d'\n");
+
+    assertEquals(5434, config.number("port", 0));
+    assertFalse(config.isOff("fsync"));
+    assertTrue(PathStamp.areCurrent(config.stamps()));
+    Files.delete(directory.resolve("postgresql.auto.conf"));
+    assertFalse(PathStamp.areCurrent(config.stamps()));
+  }
+
+  @Test
+  void quotedValueSurvivesWritingAndReading() throws IOException {
+    String value = "a 'b' \\c # d $1";
+
+    assertEquals(Optional.of(value), config(PostgresqlConfig.formatLine("x", value)).value("x"));
+  }
+
+  @Test
+  void defaultsKeepTheOperatorsAddressesAndLargerLog() throws IOException {
+    Duration timeout = Duration.ofSeconds(6);
+    Map<String, String> plain = ReplicationDefaults.settings(config("wal_keep_size=512"), timeout);
+    Map<String, String> tuned =
+        ReplicationDefaults.settings(
+            config("wal_keep_size = 2GB\nlisten_addresses = 'localhost, 192.0.2.1'"), timeout);
+
+    assertEquals("1GB", plain.get("wal_keep_size"));
+    assertEquals("*", plain.get("listen_addresses"));
+    assertFalse(tuned.containsKey("wal_keep_size") || tuned.containsKey("listen_addresses"));
+  }
+
+  private PostgresqlConfig config(String text) throws IOException {
+    return PostgresqlConfig.read(Files.writeString(directory.resolve("postgresql.conf"), text));
+  }
+
+  @Test
+  void accessRulesComeFirstAndReplaceTheirPredecessors() throws IOException {
+    String old = AccessRules.withManagedBlock("local all all peer\n", List.of("192.0.2.9"));
+
+    assertEquals(
+        """
+        # BEGIN heartbeat; changes in this block are overwritten.
+        host replication,postgres heartbeat_replication 192.0.2.1/32 scram-sha-256
+        host replication,postgres heartbeat_replication 2001:db8::1/128 scram-sha-256
+        host replication,all heartbeat_replication all reject
+        local replication,all heartbeat_replication reject
+        # END heartbeat
+        local all all peer
+        """,
+        AccessRules.withManagedBlock(old, List.of("192.0.2.1", "2001:db8::1")));
+    assertThrows(IOException.class, () -> AccessRules.withManagedBlock("", List.of("all")));
+  }
+
+  @Test
+  void everyNodeHasItsOwnApplicationNameOfAtMost63Characters() {
+    List<NodeName> nodes =
+        List.of("a.b-c", "x".repeat(98) + "1", "x".repeat(98) + "2", "*", "a\"b", "any").stream()
+            .map(NodeName::new)
+            .toList();
+
+    for (NodeName node : nodes) {
+      Requirement requirement = new Requirement.Replica(node);
+      assertTrue(ReplicaNames.applicationName(node).matches("[a-z0-9._~-]{1,63}"), node.text());
+      assertEquals(requirement, ReplicaNames.parse(ReplicaNames.format(requirement), nodes));
+    }
+    assertEquals(new Requirement.Foreign("ANY 1 (a)"), ReplicaNames.parse("ANY 1 (a)", nodes));
+  }
+
+  @Test
+  void upstreamIsRecognisedOnlyWithThisNodesName() throws IOException {
+    for (String address : List.of("192.0.2.1:5432", "[2001:db8::1]:5433")) {
+      String value = ConnectionStrings.upstream(INSTANCE, address, BOB);
+
+      assertEquals(address, ConnectionStrings.addressOf(value, INSTANCE, BOB));
+      assertEquals("", ConnectionStrings.addressOf(value, INSTANCE, ALICE));
+    }
+    assertThrows(IOException.class, () -> ConnectionStrings.upstream(INSTANCE, "a b=c:1", BOB));
+  }
+
+  @Test
+  void controlFileWithAWrongChecksumIsUnreadable() {
+    String fields = "Database system identifier:  7\nDatabase cluster state:      shut down\n";
+
+    assertTrue(ControlData.parse(fields).orElseThrow().wasShutDownCleanly());
+    assertEquals(Optional.empty(), ControlData.parse("WARNING: Calculated CRC\n" + fields));
+  }
+
+  @Test
+  void insertPositionIsRoundedDownPastAPageHeaderOnly() {
+    long segment = 1 << 24;
+
+    assertEquals(segment, WalDirectory.endOfPreviousRecord(segment + 40, segment));
+    assertEquals(8192, WalDirectory.endOfPreviousRecord(8192 + 24, segment));
+    assertEquals(8192 + 40, WalDirectory.endOfPreviousRecord(8192 + 40, segment));
+    assertEquals(0x2_FF00_0000L, WalDirectory.startOf("0000000100000002000000FF", segment));
+    assertEquals(0x2_FF00_0028L, WalDirectory.parseOffset("2/FF000028"));
+  }
+
+  @Test
+  void logUpToTheForkCanFollowAndLogBeyondItHasDiverged() {
+    TimelineHistory history = TimelineHistory.parse("1\t0/3000\tno target\n\n3\t0/5000\treason\n");
+    SourceServer source = new SourceServer("a:1", "7", at(4, 0x6000), 4, 0x2000, history);
+    TimelineHistory otherThird = TimelineHistory.parse("1\t0/2800\treason\n");
+
+    assertEquals(Outcome.DONE, source.compare(at(1, 0x3000), FIRST, true));
+    assertEquals(Outcome.DONE, source.compare(at(4, 0x6000), history, false));
+    assertEquals(new Outcome.Diverged(), source.compare(at(1, 0x3008), FIRST, true));
+    assertEquals(new Outcome.Diverged(), source.compare(at(2, 0x2900), otherThird, true));
+    for (Outcome outcome :
+        List.of(
+            source.compare(at(1, 0x1000), FIRST, false),
+            source.compare(at(3, 0x4000), otherThird, false),
+            source.compare(at(4, 0x6008), history, false),
+            source.compare(at(4, 0x5800), history, true))) {
+      assertInstanceOf(Outcome.NeedsCopy.class, outcome);
+    }
+  }
+
+  private static LogPosition at(long timeline, long offset) {
+    return new LogPosition(timeline, offset);
+  }
+
+  @Test
+  void newestSessionFromOneAddressCountsAndTheOwnNameDoesNot() throws IOException {
+    DatabaseState.Primary primary =
+        primary(
+            "bob|t|192.0.2.2|f|t|0/30|0/20|",
+            "bob|t|192.0.2.2|t|t|0/10|0/10|0/10",
+            "alice|t|192.0.2.1|t|f|0/10|0/10|0/10",
+            "backup|f|192.0.2.9|t|f|0/10|0/10|0/10");
+
+    assertEquals(
+        new DatabaseState.Primary(
+            new Requirement.Replica(BOB),
+            3,
+            List.of(new DatabaseState.Session(BOB, false, true, 0x30, 0x20, 0)),
+            Optional.empty()),
+        primary);
+  }
+
+  @Test
+  void anotherClientWithANodesNameIsAHazard() throws IOException {
+    String bob = "bob|t|192.0.2.2|t|t|||";
+
+    for (String other :
+        List.of(
+            "BOB|t|192.0.2.3|t|t|||",
+            "bob|f|192.0.2.2|t|t|||",
+            ReplicaNames.BLOCKED + "|t|192.0.2.2|t|f|||")) {
+      assertNotEquals(Optional.empty(), primary(bob, other).hazard(), other);
+    }
+  }
+
+  private static DatabaseState.Primary primary(String... senders) throws IOException {
+    List<String> lines = new ArrayList<>(List.of("server|f|0/40|16777216|f|||3|on|on|\"bob\"|"));
+    for (String sender : senders) {
+      lines.add("sender|" + sender);
+    }
+    lines.add("7|1|0/40|postgres");
+    return ServerSample.parse(lines.stream().map(it -> List.of(it.split("\\|", -1))).toList())
+        .toPrimary(new DatabaseDriver.Cluster(ALICE, List.of(ALICE, BOB), Optional.empty()));
+  }
+
+  @Test
+  void missingInstallationHasNoData() throws IOException {
+    try (DatabaseDriver driver = DatabaseDrivers.open("postgresql", "999/main")) {
+      DatabaseState state =
+          driver.inspect(new DatabaseDriver.Cluster(ALICE, List.of(ALICE), Optional.empty()));
+
+      assertEquals(DatabaseState.Data.NONE, state.data());
+      assertFalse(state.isRunning());
+    }
+  }
+}
