@@ -108,6 +108,10 @@ class PostgresqlDriverIT {
     alice.promote();
     assertEquals(new Outcome.Diverged(), bob.run(new Compare(alice.source())));
     alice.done(new Checkpoint());
+    alice.sql("REVOKE ALL ON FUNCTION pg_stat_file(text, boolean) FROM heartbeat_replication");
+    assertContains("permission denied", bob.failure(new Rewind(alice.source())));
+    assertEquals(Data.PRIMARY, bob.inspect().data());
+    alice.setup.preparePrimary();
     bob.done(new Rewind(alice.source()));
     bob.forgetPositions();
 
@@ -205,6 +209,8 @@ class PostgresqlDriverIT {
     Libc.signal(backend, SIGSTOP);
     alice.signalPostmaster(Libc.SIGKILL);
     assertEquals(Data.PRIMARY, alice.await(Activity.STOPPED).data());
+    alice.done(new Stop());
+    assertEquals(List.of(), ClusterProcesses.ofServer(alice.cluster()));
     Process reused = alice.cluster().asOwner(List.of("sleep", "60")).start();
     shell("sed -i 1s/.*/" + reused.pid() + "/ " + alice.data + "/postmaster.pid " + lockFile());
     assertEquals(Activity.STOPPED, alice.inspect().activity());
@@ -260,9 +266,18 @@ class PostgresqlDriverIT {
     Files.writeString(bob.cluster().rewindMarker(), "");
     assertEquals(Data.DAMAGED, bob.inspect().data());
     assertContains("damaged", bob.failure(new Start()));
+    shell("cd " + bob.data + " && mv pg_wal ../wal && ln -s ../wal pg_wal");
+    assertContains("symbolic link", bob.failure(new Copy(source)));
+    shell("cd " + bob.data + " && rm pg_wal && mv ../wal pg_wal");
+    Path staging = bob.cluster().sibling(".copying");
+    String from = "-d" + ConnectionStrings.source(bob.instance, source.address());
+    Process orphan =
+        bob.cluster().program("pg_basebackup", "-cfast", "-r32k", "-D" + staging, from).start();
+    bob.await(_ -> Files.exists(staging.resolve("backup_label")));
 
     String remark = bob.done(new Copy(source));
 
+    assertFalse(orphan.isAlive());
     Path former = Path.of(remark.substring(remark.indexOf('/')));
     assertTrue(Files.exists(former.resolve("global/pg_control")), remark);
     bob.forgetPositions();
