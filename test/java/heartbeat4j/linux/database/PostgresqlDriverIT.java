@@ -291,6 +291,11 @@ class PostgresqlDriverIT {
     alice.sql("SELECT pg_logical_emit_message(true, '', repeat('x', 3000000))");
     alice.done(new Checkpoint());
     assertInstanceOf(Outcome.NeedsCopy.class, bob.run(new Compare(alice.source())));
+
+    Files.delete(bob.cluster().standbySignal());
+    bob.done(new Start());
+    bob.await(Activity.READY);
+    assertEquals("120", bob.sql("SHOW max_connections"));
   }
 
   @Test

@@ -73,16 +73,34 @@ final class ManagedSettings {
       }
       risen |= needed > config.number(limit.name, limit.defaultValue);
     }
-    if (settings.isEmpty()) {
-      removeLimits();
-    } else {
-      write(LIMITS, settings);
-    }
+    storeLimits(settings);
     return risen;
   }
 
-  void removeLimits() throws IOException {
-    Files.deleteIfExists(directory().resolve(LIMITS));
+  /**
+   * A promoted replica keeps its raised limits, since the clients need them. Each ends when the
+   * operator configures as much, or uses ALTER SYSTEM.
+   */
+  void removeObsoleteLimits() throws IOException {
+    Path file = directory().resolve(LIMITS);
+    PostgresqlConfig config = cluster.config();
+    Map<String, String> settings = new LinkedHashMap<>();
+    for (Limit limit : REPLICA_LIMITS) {
+      long value = config.number(limit.name, limit.defaultValue);
+      if (config.find(limit.name).filter(it -> it.file().equals(file)).isPresent()
+          && value > config.without(file).number(limit.name, limit.defaultValue)) {
+        settings.put(limit.name, Long.toString(value));
+      }
+    }
+    storeLimits(settings);
+  }
+
+  private void storeLimits(Map<String, String> settings) throws IOException {
+    if (settings.isEmpty()) {
+      Files.deleteIfExists(directory().resolve(LIMITS));
+    } else {
+      write(LIMITS, settings);
+    }
   }
 
   /**

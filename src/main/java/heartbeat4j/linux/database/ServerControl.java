@@ -74,7 +74,7 @@ final class ServerControl {
     if (data == Data.REPLICA) {
       prepareReplica(cluster);
     } else {
-      new ManagedSettings(cluster).removeLimits();
+      new ManagedSettings(cluster).removeObsoleteLimits();
     }
     awaitUnitCleanup();
     PostgresqlInstance instance = cluster.instance();

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -51,7 +52,7 @@ final class WalDirectory {
    * it: a killed server may have left it in the page cache.
    */
   Optional<LogPosition> findEnd() throws IOException {
-    TreeMap<Long, List<Segment>> timelines = listSegments();
+    NavigableMap<Long, List<Segment>> timelines = listSegments();
     for (long timeline : timelines.descendingKeySet()) {
       long begin = history(timeline).begin();
       // A promotion recycles the parent's files beyond the fork, possibly under the same number.
@@ -92,8 +93,8 @@ final class WalDirectory {
     return TimelineHistory.parse(PostgresqlCluster.read(file).orElse(""));
   }
 
-  private TreeMap<Long, List<Segment>> listSegments() throws IOException {
-    TreeMap<Long, List<Segment>> timelines = new TreeMap<>();
+  private NavigableMap<Long, List<Segment>> listSegments() throws IOException {
+    NavigableMap<Long, List<Segment>> timelines = new TreeMap<>();
     if (!PathStamp.exists(cluster.walDirectory())) {
       return timelines;
     }
