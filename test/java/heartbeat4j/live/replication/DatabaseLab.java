@@ -47,6 +47,7 @@ public final class DatabaseLab implements AutoCloseable {
   private static final String NEW_CLUSTER =
       """
       mountpoint -q /var/lib/postgresql
+      test -z "$(pgrep -x postgres)"
       rm -rf /etc/postgresql/* /var/lib/postgresql/*
       pg_createcluster %s main -- --no-sync
       systemctl start %s
@@ -145,7 +146,7 @@ public final class DatabaseLab implements AutoCloseable {
     SystemdIT.install(host);
   }
 
-  /** Replaces the host's stopped PostgreSQL cluster by a new, running one. */
+  /** Replaces the host's PostgreSQL cluster by a new one; stop heartbeat, then the server. */
   public static void reinstallPostgresql(LabHost host) {
     sh(host, NEW_CLUSTER);
   }

@@ -373,6 +373,20 @@ class ReplicaInitTest {
   }
 
   @Test
+  void reinstalledNodeThatHasKeptItsDataGetsTheSettingsButNoCopy() {
+    alice.postgresql.append("pg_hba.conf", "host shop shop 192.0.2.0/24 scram-sha-256");
+    init();
+    bob.postgresql.password = Optional.empty();
+    bob.postgresql.settings.remove("pg_hba.conf");
+    cluster.events.clear();
+
+    init();
+
+    assertEquals(List.of("prepare alice", "prepare bob"), cluster.events);
+    assertTrue(bob.postgresql.read("pg_hba.conf").contains("host shop"));
+  }
+
+  @Test
   void databaseThatIsAddedByHandIsRefusedEvenWithForce() {
     alice.replace("haresources", GROUP, GROUP + " " + RESOURCE);
 

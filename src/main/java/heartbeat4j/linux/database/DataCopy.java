@@ -64,6 +64,10 @@ final class DataCopy {
     if (obstacle.isPresent()) {
       return new Outcome.Failed(obstacle.get());
     }
+    if (!PathStamp.exists(cluster.instance().passwordFile())) {
+      return new Outcome.Failed(
+          "this node has not been set up; run ha replica init postgresql::" + cluster.instance());
+    }
     control.removeLeftovers(cluster);
     SourceServer.verify(cluster, source);
     removeStaging();

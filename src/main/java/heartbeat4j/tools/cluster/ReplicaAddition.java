@@ -9,7 +9,7 @@ record ReplicaAddition(
   void run() {
     String resource = group.database().resource();
     ReplicaSteps steps = inspect();
-    if (steps.targets().isEmpty() && steps.all().stream().allMatch(it -> admitsAll(it, steps))) {
+    if (steps.newcomers().isEmpty() && steps.all().stream().allMatch(it -> admitsAll(it, steps))) {
       coordinator.print(
           "Nothing to do: %s is set up on %s; ha replica shows its state"
               .formatted(resource, String.join(", ", steps.names())));
@@ -54,7 +54,6 @@ record ReplicaAddition(
   }
 
   private static boolean admitsAll(DataNode node, ReplicaSteps steps) {
-    return node.facts().prepared()
-        && steps.all().stream().allMatch(it -> ReplicaSettings.admits(node.server(), it.address()));
+    return steps.all().stream().allMatch(it -> ReplicaSettings.admits(node.server(), it.address()));
   }
 }

@@ -25,9 +25,14 @@ record ReplicaSteps(
     return all().stream().map(DataNode::name).toList();
   }
 
+  /** A reinstalled host may have kept its data, but still needs the settings. */
+  List<DataNode> newcomers() {
+    return replicas.stream().filter(it -> targets.contains(it) || !it.facts().prepared()).toList();
+  }
+
   void printPreparation() {
     coordinator.print("\nSteps:");
-    for (DataNode target : targets) {
+    for (DataNode target : newcomers()) {
       Map<String, NodeFile> copies = settingsOf(target).copies();
       if (!copies.isEmpty()) {
         printStep(
@@ -63,8 +68,8 @@ record ReplicaSteps(
   }
 
   void printWarnings() {
-    for (DataNode target : targets) {
-      if (target.server().hasUserData()) {
+    for (DataNode target : newcomers()) {
+      if (targets.contains(target) && target.server().hasUserData()) {
         coordinator.print(
             ("warning: %s: %s HOLDS USER DATABASES; after this command, that node serves only the"
                     + " data of %s")
@@ -100,7 +105,7 @@ record ReplicaSteps(
         primary.node().postgresql.readPassword(database).orElseGet(PostgresqlSetup::newPassword);
     List<String> addresses = all().stream().map(DataNode::address).toList();
     for (DataNode node : all()) {
-      if (targets.contains(node)) {
+      if (newcomers().contains(node)) {
         node.node().postgresql.writeSettings(database, settingsOf(node).copies());
       }
       node.node().postgresql.prepareHost(database, addresses, 2 * deadtimeMillis, password);
