@@ -43,6 +43,7 @@ class PagesTest {
           "nodes-and-keys.md",
           "operations-and-maintenance.md",
           "postgresql-on-drbd.md",
+          "postgresql-replication.md",
           "services.md",
           "specification/commands.md",
           "specification/configuration-changes.md",
