@@ -397,6 +397,13 @@ class ReplicaInitTest {
   }
 
   @Test
+  void loadedDatabaseGetsNoRecord() {
+    editEverywhere("haresources", GROUP, GROUP + " " + RESOURCE);
+
+    assertRefused("no member has its record");
+  }
+
+  @Test
   void recordOfAnEarlierUseIsNeverUsedAgain() {
     init();
     changeRecord(it -> it.withReplica(Optional.of(BOB), 0));
