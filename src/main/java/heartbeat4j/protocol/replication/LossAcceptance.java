@@ -12,6 +12,8 @@ import heartbeat4j.protocol.replication.register.Proposal;
 import heartbeat4j.protocol.replication.register.RecordChange;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * Makes the local data the database, at an operator's request. That begins a new lineage, so no
@@ -21,6 +23,9 @@ final class LossAcceptance implements RequestTask {
   private final ReplicationContext context;
   private final long shownVersion;
   private Optional<Proposal> proposal = Optional.empty();
+
+  /** The lineages that its attempts have proposed; an attempt without an answer may have won. */
+  private final Set<Long> created = new TreeSet<>();
 
   LossAcceptance(ReplicationContext context, long shownVersion) {
     this.context = context;
@@ -76,7 +81,7 @@ final class LossAcceptance implements RequestTask {
   }
 
   private Optional<Ending> onResult(ReplicationRecord record) {
-    if (!record.primary().equals(context.self()) || record.lineage().number() <= shownVersion) {
+    if (!record.primary().equals(context.self()) || !created.contains(record.lineage().number())) {
       return Ending.failed("the situation has changed meanwhile; check it with ha replica");
     }
     context.log(
@@ -113,6 +118,7 @@ final class LossAcceptance implements RequestTask {
       DatabaseState state = observed.state();
       // Members may still remember the floor of a lineage whose record is lost.
       long version = Math.max(lastVersion, context.peers().floorLineage()) + 1;
+      created.add(version);
       return new ReplicationRecord(
           version,
           context.self(),
