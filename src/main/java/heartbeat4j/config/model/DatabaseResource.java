@@ -34,6 +34,6 @@ public record DatabaseResource(String driver, String instance) {
 
   /** The required check that passes on a node that could be the primary. */
   public CheckName checkName() {
-    return new CheckName("replica:" + instance);
+    return new CheckName(CheckName.ofReplica(instance));
   }
 }

@@ -183,7 +183,8 @@ final class LocalReporter {
     if (pings.isAnyDead()) {
       return Optional.of(HostProblem.warning(Code.PING_NODE_DEAD));
     }
-    Optional<CheckName> failing = condition.checks().firstFailing();
+    Optional<CheckName> failing =
+        condition.checks().firstFailing(it -> !isReplicaCheck(it, policy));
     if (failing.isPresent()) {
       String withoutArguments = failing.get().text().split("::", 2)[0];
       return Optional.of(HostProblem.warning(Code.CHECK_FAILING, withoutArguments));
@@ -194,5 +195,15 @@ final class LocalReporter {
     return isReloadOverdue(now)
         ? Optional.of(HostProblem.warning(Code.RELOAD_INCOMPLETE))
         : Optional.empty();
+  }
+
+  /**
+   * It fails on an asynchronous replica although all is well; the database has its own problems.
+   */
+  private static boolean isReplicaCheck(CheckName check, Policy policy) {
+    return policy.groups().stream()
+        .flatMap(it -> it.resources().stream())
+        .filter(it -> it.script().equals("primary") && !it.arguments().isEmpty())
+        .anyMatch(it -> check.text().equals(CheckName.ofReplica(it.arguments().getLast())));
   }
 }

@@ -17,6 +17,11 @@ public record CheckName(String text) implements Comparable<CheckName> {
     return FORM.matcher(text).matches();
   }
 
+  /** The name of the check that is generated for a database instance, such as 15/main. */
+  public static String ofReplica(String instance) {
+    return "replica:" + instance;
+  }
+
   @Override
   public int compareTo(CheckName other) {
     return text.compareTo(other.text);

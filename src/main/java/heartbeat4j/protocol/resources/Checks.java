@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Tracks the results of this node's health checks and derives its health for each group. */
@@ -231,9 +232,9 @@ public final class Checks {
     return awaitsRequiredResult(group) && !resources.hasStartedAllSinceAcquired(group);
   }
 
-  public Optional<CheckName> firstFailing() {
+  public Optional<CheckName> firstFailing(Predicate<CheckName> counts) {
     for (CheckState state : states.values()) {
-      if (state.isFailing()) {
+      if (state.isFailing() && counts.test(state.check.name())) {
         return Optional.of(state.check.name());
       }
     }

@@ -1,5 +1,6 @@
 package heartbeat4j.protocol.replication.status;
 
+import heartbeat4j.protocol.model.CheckName;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.model.status.DatabaseStatus;
@@ -89,9 +90,8 @@ public final class ReplicatedStatus {
     };
   }
 
-  /** The name that the configuration gives to the generated check, such as replica:15/main. */
   private static String checkNameOf(DatabaseStatus database) {
-    return "replica:" + Resource.parse(database.name()).arguments().getLast();
+    return CheckName.ofReplica(Resource.parse(database.name()).arguments().getLast());
   }
 
   private static void addProblems(
