@@ -28,8 +28,11 @@ final class PeerReports {
     raiseFloor(report.lineage(), report.floor());
   }
 
-  void expire(Moment now, List<NodeName> members) {
+  void retain(List<NodeName> members) {
     byMember.keySet().retainAll(members);
+  }
+
+  void expire(Moment now) {
     byMember.values().removeIf(it -> now.hasReached(it.at().plus(MemberCopies.LIFETIME)));
   }
 

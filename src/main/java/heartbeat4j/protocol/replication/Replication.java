@@ -68,12 +68,13 @@ public final class Replication {
   public List<ReplicationAction> step(Moment now, ReplicationEvent event) {
     context.beginStep();
     handle(now, event);
-    context.peers().expire(now, context.settings().members());
+    context.peers().expire(now);
     advanceRegister(now);
     advanceRequest(now);
     advanceRole(now);
     statusCalls.advance(now);
     advanceRegister(now);
+    trackIncompleteMembers(now);
     if (usesServer()) {
       context.server().inspectIfDue(now, this::createExpectation);
     }
@@ -123,10 +124,9 @@ public final class Replication {
   private void onRequested(Moment now, long id, ReplicationRequest request) {
     boolean isStatus = request instanceof ReplicationRequest.Status;
     boolean isStop = request instanceof ReplicationRequest.Stop;
-    // A node that has just become a witness may still have to stop its primary.
-    if (!context.settings().keepsData() && context.server().latest().isEmpty()) {
-      Result result = isStatus ? Result.NOT_RUNNING : isStop ? Result.SUCCEEDED : Result.FAILED;
-      reply(id, result, "this node keeps no replica");
+    // A witness may still have to stop the primary that it, or its previous daemon, has started.
+    if (!usesServer() && !isStop) {
+      reply(id, isStatus ? Result.NOT_RUNNING : Result.FAILED, "this node keeps no replica");
     } else if (isStatus) {
       statusCalls.add(id);
     } else if (context.server().isReplacingData()) {
@@ -192,7 +192,10 @@ public final class Replication {
               context.peers().raiseFloor(record.lineage().number(), record.position());
               context.server().inspectAgain();
             });
-    SortedSet<NodeName> incomplete = register.incompleteMembers();
+  }
+
+  private void trackIncompleteMembers(Moment now) {
+    SortedSet<NodeName> incomplete = context.register().incompleteMembers();
     incompleteSince.keySet().retainAll(incomplete);
     incomplete.forEach(member -> incompleteSince.putIfAbsent(member, now));
   }
@@ -246,9 +249,11 @@ public final class Replication {
     keeper = Optional.empty();
   }
 
-  /** A witness has no server, unless it has been a data node since this daemon started. */
+  /** A witness has no server, unless it has been a data node or has been asked to stop one. */
   private boolean usesServer() {
-    return context.settings().keepsData() || context.server().latest().isPresent();
+    return context.settings().keepsData()
+        || active.isPresent()
+        || context.server().latest().isPresent();
   }
 
   private ServerInspection.Expectation createExpectation() {

@@ -39,6 +39,7 @@ final class ReplicationContext {
   void setSettings(ReplicationSettings changed) {
     settings = changed;
     register.setMembers(changed.members());
+    peers.retain(changed.members());
   }
 
   NodeName self() {

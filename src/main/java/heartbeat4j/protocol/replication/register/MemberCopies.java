@@ -5,8 +5,11 @@ import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.replication.model.Ballot;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /** What each member, this one included, has recently shown of the copy on its disk. */
@@ -28,8 +31,11 @@ public final class MemberCopies {
     }
   }
 
-  void expire(Moment now, List<NodeName> members) {
+  void retain(List<NodeName> members) {
     byMember.keySet().retainAll(members);
+  }
+
+  void expire(Moment now) {
     byMember.values().removeIf(it -> now.hasReached(it.at().plus(LIFETIME)));
   }
 
@@ -49,7 +55,25 @@ public final class MemberCopies {
     return ids;
   }
 
+  /** The members whose copy is not one of these voters, or is older than the ballot. */
+  SortedSet<NodeName> findLacking(Map<NodeName, Long> voters, Ballot ballot) {
+    SortedSet<NodeName> lacking = new TreeSet<>();
+    byMember.forEach(
+        (member, shown) -> {
+          Long voter = voters.get(member);
+          if (voter == null || voter != shown.id() || ballot.isHigherThan(shown.accepted())) {
+            lacking.add(member);
+          }
+        });
+    return lacking;
+  }
+
   boolean hasAnyHigherThan(Ballot ballot) {
-    return byMember.values().stream().anyMatch(it -> it.accepted().isHigherThan(ballot));
+    for (Shown shown : byMember.values()) {
+      if (shown.accepted().isHigherThan(ballot)) {
+        return true;
+      }
+    }
+    return false;
   }
 }

@@ -13,11 +13,11 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
@@ -69,6 +69,7 @@ public final class Register {
 
   public void setMembers(List<NodeName> changed) {
     members = changed;
+    copies.retain(members);
   }
 
   /** Replaces the present proposal. It is sent by the next {@link #advance}. */
@@ -126,7 +127,7 @@ public final class Register {
 
   /** Does whatever is due; call it after each input and each new proposal. */
   public void advance(Moment now) {
-    copies.expire(now, members);
+    copies.expire(now);
     copies.record(now, self, acceptor.durable().id(), acceptor.durable().accepted());
     acceptor.onTimePassed(now);
     runProposal(now);
@@ -191,16 +192,18 @@ public final class Register {
 
   /** Only one node changes the voters, so that members with different ha.cf do not compete. */
   private ReplicationRecord beginChangeOfVoters(ReplicationRecord base) {
-    SortedMap<NodeName, Long> wanted = new TreeMap<>(base.voters().current());
+    SortedMap<NodeName, Long> current = base.voters().current();
+    if (!base.primary().equals(self)
+        || base.voters().isChanging()
+        || (members.containsAll(current.keySet())
+            && copies.findLacking(current, Ballot.NONE).isEmpty())) {
+      return base;
+    }
+    SortedMap<NodeName, Long> wanted = new TreeMap<>(current);
     wanted.keySet().retainAll(members);
     wanted.putAll(copies.ids());
-    Voters joint = new Voters(wanted, base.voters().current());
-    boolean due =
-        base.primary().equals(self)
-            && !base.voters().isChanging()
-            && !wanted.equals(base.voters().current())
-            && joint.isMajority(copies.ids());
-    return due ? base.withVoters(joint) : base;
+    Voters joint = new Voters(wanted, current);
+    return joint.isMajority(copies.ids()) ? base.withVoters(joint) : base;
   }
 
   private long rank() {
@@ -263,15 +266,12 @@ public final class Register {
 
   /** The reporting members that do not count as a voter with the chosen record. */
   public SortedSet<NodeName> incompleteMembers() {
-    SortedSet<NodeName> incomplete = new TreeSet<>(copies.ids().keySet());
-    chosen
-        .map(ReplicationRecord::voters)
-        .filter(it -> !it.isChanging() && members.containsAll(it.current().keySet()))
-        .ifPresent(
-            voters ->
-                copies.idsWhere(it -> !chosenBallot.isHigherThan(it)).entrySet().stream()
-                    .filter(voters.current().entrySet()::contains)
-                    .forEach(it -> incomplete.remove(it.getKey())));
-    return incomplete;
+    Map<NodeName, Long> voters =
+        chosen
+            .map(ReplicationRecord::voters)
+            .filter(it -> !it.isChanging() && members.containsAll(it.current().keySet()))
+            .<Map<NodeName, Long>>map(Voters::current)
+            .orElse(Map.of());
+    return copies.findLacking(voters, chosenBallot);
   }
 }
