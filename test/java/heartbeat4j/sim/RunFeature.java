@@ -41,6 +41,11 @@ public enum RunFeature {
   LONG_DELAYS(GUARANTEES),
   /** The verdict OK is tested by a shutdown under a lasting fault. */
   CLEAN_STOP(GUARANTEES),
+  /**
+   * A group has a replicated database, with faults of its own. This needs three members with quorum
+   * and, unless the members change, monitors.
+   */
+  DATABASE(GUARANTEES, MEMBERS),
   /** Every ha.cf has {@code wait_for_all}. */
   WAIT_FOR_ALL(MEMBERS),
   /** After the healing, a node returns with an outdated ha.cf. */

@@ -86,6 +86,9 @@ public final class RunGenerator {
     boolean heartbeat3Protocol = moves.equals(Optional.of(GroupMoves.AS_HEARTBEAT));
     add(RunFeature.MANUAL_MOVES, chance(1, 2) && administered && !heartbeat3Protocol);
     boolean defaultMoves = (chance(1, 3) || defaults) && !heartbeat3Protocol;
+    if (add(RunFeature.DATABASE, chance(1, 4) && topology.hasMajorities())) {
+      add(RunFeature.MONITORS, true);
+    }
     return spec(Trial.GUARANTEES, topology, defaultMoves ? Optional.empty() : moves);
   }
 
@@ -145,7 +148,9 @@ public final class RunGenerator {
     add(RunFeature.WAIT_FOR_ALL, chance(1, 5));
     add(RunFeature.OUTDATED_MEMBER, chance(2, 7));
     add(RunFeature.UNICAST, chance(1, 3));
-    return spec(Trial.MEMBERS, Topology.ofMemberChanges(any(MEMBER_ROWS)), Optional.empty());
+    Topology topology = Topology.ofMemberChanges(any(MEMBER_ROWS));
+    add(RunFeature.DATABASE, chance(1, 4) && topology.hasMajorities());
+    return spec(Trial.MEMBERS, topology, Optional.empty());
   }
 
   private void addCommonFeatures() {

@@ -85,6 +85,10 @@ public record RunSpec(
         && (heartbeat3Protocol || !features.contains(RunFeature.ADMINISTRATION))) {
       conflicts.add("manual-moves needs administration, without the Heartbeat 3 protocol");
     }
+    boolean monitored = features.contains(RunFeature.MONITORS) || trial == Trial.MEMBERS;
+    if (features.contains(RunFeature.DATABASE) && !(topology.hasMajorities() && monitored)) {
+      conflicts.add("database needs three members with quorum, and monitors");
+    }
     if (moves.isEmpty() && (trial == Trial.PLACEMENT || trial == Trial.RELOADS)) {
       conflicts.add("moves=default does not occur in " + term(trial));
     }

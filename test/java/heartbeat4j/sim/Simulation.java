@@ -17,6 +17,8 @@ import heartbeat4j.sim.checks.Exemptions;
 import heartbeat4j.sim.checks.RecoveryCheck;
 import heartbeat4j.sim.checks.Verifier;
 import heartbeat4j.sim.checks.Violation;
+import heartbeat4j.sim.database.DatabaseGroup;
+import heartbeat4j.sim.database.OutsideGuarantee;
 import heartbeat4j.sim.faults.AbsentNodes;
 import heartbeat4j.sim.faults.AdminChaos;
 import heartbeat4j.sim.faults.Chaos;
@@ -38,6 +40,7 @@ import heartbeat4j.sim.faults.UnguardedNodes;
 import heartbeat4j.sim.faults.WatchdogChaos;
 import heartbeat4j.sim.sabotage.Sabotage;
 import heartbeat4j.sim.trials.CleanStopTrial;
+import heartbeat4j.sim.trials.DatabaseTrial;
 import heartbeat4j.sim.trials.IdleNodeFailure;
 import heartbeat4j.sim.trials.OutdatedNodeTrial;
 import heartbeat4j.sim.trials.PlannedMove;
@@ -124,6 +127,7 @@ public final class Simulation {
   private final WatchdogChaos watchdogs;
   private final ClearChaos clears;
   private final Optional<DelayChaos> delays;
+  private final Optional<DatabaseTrial> database;
   private final Timing timing;
   private final Consumer<String> transcript;
   private final Optional<AbsentNodes> absentNodes;
@@ -182,6 +186,7 @@ public final class Simulation {
     this.offlineApply = ifEnabled(RunFeature.OFFLINE_APPLY, this::createOfflineApply);
     this.adminChaos =
         ifEnabled(RunFeature.ADMINISTRATION, () -> new AdminChaos(world, spec, chaos));
+    this.database = ifEnabled(RunFeature.DATABASE, () -> new DatabaseTrial(world, seed, chaos));
     if (testsGuarantees()) {
       world.repairStatusScripts();
     }
@@ -259,6 +264,8 @@ public final class Simulation {
     Optional<String> failure = Optional.empty();
     try {
       simulation.run();
+    } catch (OutsideGuarantee e) {
+      transcript.accept("ENDS: " + e.getMessage());
     } catch (RuntimeException e) {
       failure = Optional.of(e instanceof Violation ? e.getMessage() : e.toString());
       transcript.accept("FAILED: " + e);
@@ -298,7 +305,11 @@ public final class Simulation {
       Random separate = new Random(spec.seed() * 0x9E3779B97F4A7C15L + 31);
       // Heartbeat 3 takes its own lines whatever its peer holds, so the manual excludes that.
       boolean tied = !usesHeartbeat3Protocol() && separate.nextInt(12) == 0;
-      return new Haresources(random, clusterSetup).draw(tied);
+      List<Group> lines = new ArrayList<>(new Haresources(random, clusterSetup).draw(tied));
+      if (spec.has(RunFeature.DATABASE)) {
+        lines.add(DatabaseGroup.line(lines.get(separate.nextInt(lines.size())).preferredNode()));
+      }
+      return List.copyOf(lines);
     }
     if (spec.has(RunFeature.MANY_GROUPS)) {
       return manyGroups();
@@ -355,6 +366,7 @@ public final class Simulation {
       clears.begin();
     }
     delays.ifPresent(DelayChaos::begin);
+    database.ifPresent(DatabaseTrial::begin);
     adminChaos.ifPresent(it -> it.begin(hostChaos.orElseThrow()));
     if (world.clusterSetup().isMultiNode() || world.tiebreaker().isConfigured()) {
       audit();
@@ -403,6 +415,11 @@ public final class Simulation {
 
   private void run() {
     runUntilRecovered();
+    if (database.isPresent()) {
+      awaitFinalPlacement(world.machines());
+      database.get().verify(livenessBound());
+      awaitFinalPlacement(world.machines());
+    }
     if (delays.isPresent()) {
       delays.get().disturbHealthyCluster();
       awaitLiveness();
@@ -560,6 +577,7 @@ public final class Simulation {
     watchdogs.heal();
     clears.heal();
     delays.ifPresent(DelayChaos::heal);
+    database.ifPresent(DatabaseTrial::heal);
     tiebreakChaos.heal();
     healthChaos.heal();
     serviceChaos.heal();
@@ -700,7 +718,11 @@ public final class Simulation {
         .anyMatch(it -> it.isInProgress(present) || it.hasPendingPowerOff())) {
       return Optional.of("a node is still being fenced");
     }
-    Optional<String> unmet = world.verifier().unmetCondition(present);
+    Optional<String> unmet =
+        world
+            .verifier()
+            .unmetCondition(present)
+            .or(() -> database.flatMap(it -> it.findFault(present)));
     if (unmet.isPresent()
         || world.clusterSetup().hasHeartbeat3()
         || world.failback() == Failback.OFF) {

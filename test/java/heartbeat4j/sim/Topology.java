@@ -62,6 +62,10 @@ public record Topology(Row row, int machines, int witnesses, boolean quorum) {
     return new Topology(row, 5, 0, row != Row.PLAIN);
   }
 
+  boolean hasMajorities() {
+    return machines > 2 && quorum;
+  }
+
   public boolean hasTiebreaker() {
     return row == Row.QUORUM && machines == 2;
   }

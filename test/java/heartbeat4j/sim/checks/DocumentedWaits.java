@@ -196,6 +196,7 @@ final class DocumentedWaits {
             .filter(it -> !isInStandby(it, up) && world.changes().hasNewestDefinition(it, group))
             .toList();
     addIf(waits, Exemption.STANDBY, online.isEmpty());
+    world.databaseOf(group).flatMap(it -> it.findObstacle(up, online)).ifPresent(waits::add);
     addIf(waits, INITDEAD, !online.isEmpty() && online.stream().allMatch(this::awaitsInitdead));
     addIf(waits, START_RETRY, awaitsStartRetry(ties, owners, online));
     addIf(waits, REQUIRED_CHECK, owners.stream().anyMatch(world.checks()::awaitsRequiredCheck));

@@ -44,6 +44,10 @@ public enum Exemption {
   REQUIRED_CHECK("A running group keeps running, and a stopped group waits."),
   INTERFACE_RECOVERY("As long as a majority of the nodes is healthy"),
   ADDRESS_IN_USE("The new owner therefore waits while the address answers"),
+  COMMITS_ON_ABSENT_NODE(
+      "If only an absent node has the newest commits, the group runs nowhere until that node"
+          + " returns, or an operator accepts the loss."),
+  RECORD_WITHOUT_MAJORITY("No node becomes primary without a majority of the voters."),
   SERVICE_CRASH("A monitored service has crashed | its failed checks, plus 60 s if it keeps"),
 
   // ---- outages to which the liveness bound does not apply ----
@@ -140,6 +144,16 @@ public enum Exemption {
   ROUTE_OF_ENDED_DAEMON(
       "If the other node's daemon ends before the links return, and the next one finds nothing"
           + " running, only the cloud addresses are started again."),
+
+  // ---- replicated databases ----
+  COMMIT_OF_FORMER_LINEAGE(
+      "That includes the commits that a former primary acknowledges afterwards."),
+  COMMIT_UNDER_OVERRIDE("A commit that passes only because of such a value is not protected."),
+  REPLACED_DIRECTORY(
+      "A named node whose data directory has been emptied or replaced lacks commits"),
+  RECORD_OF_REMOVED_MEMBERS(
+      "The removed members still hold the former record, so they must never run the database again."),
+  RECENT_DIRECTORY("An older directory is recognised only if its log ends before the floor."),
 
   // ---- Heartbeat 3 in a mixed pair ----
 

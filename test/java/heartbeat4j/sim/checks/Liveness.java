@@ -49,10 +49,15 @@ final class Liveness {
     long owners = world.machines().stream().filter(m -> m.scripts().runsAny(group.name())).count();
     long complete =
         world.machines().stream().filter(m -> m.scripts().runsAll(group.name())).count();
-    return owners == due && complete == due
+    return (owners == due && complete == due) || (owners == 0 && awaitsAbsentNode(group, present))
         ? Optional.empty()
         : Optional.of(
             "%s runs on %d machines, completely on %d".formatted(group.name(), owners, complete));
+  }
+
+  private boolean awaitsAbsentNode(Group group, List<Machine> present) {
+    return present.size() < world.machines().size()
+        && world.databaseOf(group).flatMap(it -> it.findObstacle(present, present)).isPresent();
   }
 
   /** Whether, with more than two nodes, every node that may own the group is absent. */
@@ -106,7 +111,7 @@ final class Liveness {
     for (Group group : world.groups()) {
       Optional<Machine> owner = owner(group);
       Optional<Machine> due = expectedOwner(group, present);
-      if (due.isPresent() && !due.equals(owner)) {
+      if (due.isPresent() && owner.isPresent() && !due.equals(owner)) {
         return Optional.of(
             "%s runs on %s, but %s comes first"
                 .formatted(group.name(), owner.get().name(), due.get().name()));
@@ -148,6 +153,10 @@ final class Liveness {
         : world.eligibleOwners(group).stream()
             .filter(present::contains)
             .filter(m -> !world.checks().isUnhealthy(m, group))
+            .filter(
+                m ->
+                    world.databaseOf(group).stream()
+                        .allMatch(it -> it.database().mayBePrimary(m.name())))
             .min(Comparator.comparingInt(m -> world.checks().penalty(m, group)))
             .filter(m -> !spread || m.name().equals(group.preferredNode()));
   }

@@ -6,6 +6,7 @@ import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.sim.RunFeature;
 import heartbeat4j.sim.RunSpec;
 import heartbeat4j.sim.checks.Verifier;
+import heartbeat4j.sim.database.DatabaseGroup;
 import heartbeat4j.sim.sabotage.Sabotage;
 import heartbeat4j.sim.world.Machine;
 import heartbeat4j.sim.world.ResourceSlot;
@@ -148,9 +149,11 @@ public final class ServiceChaos {
     return isEnabled() && world.machines().stream().anyMatch(ServiceChaos::hasFailedCheck);
   }
 
+  /** The check of a database fails on each node that its record does not name. */
   private static boolean hasFailedCheck(Machine machine) {
     return machine.status().stream()
         .flatMap(status -> status.checks().stream())
+        .filter(check -> !check.check().name().equals(DatabaseGroup.CHECK.name()))
         .anyMatch(check -> check.good().equals(Optional.of(false)));
   }
 

@@ -8,12 +8,15 @@ import heartbeat4j.sim.RunFeature;
 import heartbeat4j.sim.RunSpec;
 import heartbeat4j.sim.checks.Verifier;
 import heartbeat4j.sim.checks.Violation;
+import heartbeat4j.sim.database.DatabaseGroup;
+import heartbeat4j.sim.database.OutsideGuarantee;
 import heartbeat4j.sim.faults.Chaos;
 import heartbeat4j.sim.faults.Cuts;
 import heartbeat4j.sim.faults.FenceCommandChaos;
 import heartbeat4j.sim.faults.RestartChaos;
 import heartbeat4j.sim.faults.StateDirectoryChaos;
 import heartbeat4j.sim.sabotage.Sabotage;
+import heartbeat4j.sim.trials.DatabaseTrial;
 import heartbeat4j.sim.world.ClusterFile;
 import heartbeat4j.sim.world.ClusterSetup;
 import heartbeat4j.sim.world.Faults;
@@ -56,6 +59,8 @@ final class MemberSimulation {
   private final RestartChaos restarts;
   private final StateDirectoryChaos stateDirectories;
   private final FenceCommandChaos fenceCommands;
+  private final boolean hasDatabase;
+  private final Optional<DatabaseTrial> database;
   private final List<ClusterFile> files = new ArrayList<>();
 
   /** The machines that are not started: those without a file, and see {@link #mayRun}. */
@@ -73,10 +78,11 @@ final class MemberSimulation {
     row = spec.topology().row();
     waitForAll = spec.has(RunFeature.WAIT_FOR_ALL);
     outdatedNodeReturns = spec.has(RunFeature.OUTDATED_MEMBER);
+    hasDatabase = spec.has(RunFeature.DATABASE);
     files.add(Stream.generate(this::drawFile).filter(this::keepsRow).findFirst().orElseThrow());
     Faults faults = withoutSuspends(Faults.draw(random, EditedCluster.TIMING.deadtime().toNanos()));
     transcript.accept("seed %d: %s %s%n  %s".formatted(seed, spec.text(), target(), faults));
-    cluster = new EditedCluster(random, faults, target(), LINES, sabotage, transcript);
+    cluster = new EditedCluster(random, faults, target(), lines(), sabotage, transcript);
     world = cluster.world();
     world.repairStatusScripts();
     if (spec.has(RunFeature.UNICAST)) {
@@ -86,12 +92,22 @@ final class MemberSimulation {
     restarts = new RestartChaos(world, seed, spec.has(RunFeature.PLANNED_RESTARTS), chaos::start);
     stateDirectories = new StateDirectoryChaos(world, seed, chaos::start);
     fenceCommands = new FenceCommandChaos(world, seed);
+    database = hasDatabase ? Optional.of(new DatabaseTrial(world, seed, chaos)) : Optional.empty();
+  }
+
+  private List<Group> lines() {
+    return hasDatabase
+        ? Stream.concat(LINES.stream(), Stream.of(DatabaseGroup.line(NAMES.getFirst()))).toList()
+        : LINES;
   }
 
   /** Returns the failure with its replay command, if the run fails. */
   static Optional<String> run(RunSpec spec, Sabotage sabotage, Consumer<String> transcript) {
     try {
       new MemberSimulation(spec, sabotage, transcript).run();
+      return Optional.empty();
+    } catch (OutsideGuarantee e) {
+      transcript.accept("ENDS: " + e.getMessage());
       return Optional.empty();
     } catch (RuntimeException e) {
       Stream.of(e.getStackTrace()).forEach(it -> transcript.accept("    at " + it));
@@ -136,6 +152,7 @@ final class MemberSimulation {
     restarts.begin();
     stateDirectories.begin();
     fenceCommands.begin();
+    database.ifPresent(DatabaseTrial::begin);
     for (int changes = 1 + random.nextInt(3); changes > 0; changes--) {
       Machine owner = anyOwner().orElseGet(chaos::anyMachine);
       beginChange(owner.name());
@@ -154,16 +171,21 @@ final class MemberSimulation {
   }
 
   private void settle() {
-    for (int round = 0; round < 40 && cluster.unmetCondition(target()).isPresent(); round++) {
+    for (int round = 0; round < 40 && unmetCondition().isPresent(); round++) {
       followStatus(round);
-      cluster.await(20, () -> cluster.unmetCondition(target()).isEmpty());
+      cluster.await(20, () -> unmetCondition().isEmpty());
     }
-    cluster
-        .unmetCondition(target())
+    unmetCondition()
         .ifPresent(
             reason -> {
               throw new Violation(NOT_ALIVE + reason);
             });
+  }
+
+  private Optional<String> unmetCondition() {
+    return cluster
+        .unmetCondition(target())
+        .or(() -> database.flatMap(it -> it.findFault(cluster.machines(target()))));
   }
 
   // ---- nodes with outdated files ----
@@ -250,7 +272,9 @@ final class MemberSimulation {
   }
 
   private boolean keepsRow(ClusterFile file) {
-    return file.isValid() && file.row().compareTo(row) <= 0;
+    return file.isValid()
+        && file.row().compareTo(row) <= 0
+        && (!hasDatabase || (file.members().quorum() && file.owners().size() > 1));
   }
 
   private ClusterFile mutate(ClusterFile file, NodeName owner) {
@@ -332,7 +356,7 @@ final class MemberSimulation {
   // ---- faults that are aimed at a change ----
 
   private Optional<Machine> anyOwner() {
-    return cluster.hosts(LINES.get(random.nextInt(LINES.size()))).stream().findFirst();
+    return cluster.hosts(lines().get(random.nextInt(lines().size()))).stream().findFirst();
   }
 
   /** Whether another daemon has loaded the newest file before this machine's. */
@@ -401,6 +425,7 @@ final class MemberSimulation {
     restarts.heal();
     stateDirectories.heal();
     fenceCommands.heal();
+    database.ifPresent(it -> it.heal(() -> target().nodes(), () -> target().owners()));
     world.trace("world", "HEALED");
     world.network().heal();
     for (Machine machine : world.machines()) {
@@ -413,6 +438,13 @@ final class MemberSimulation {
   private void followStatus(int round) {
     updateOff();
     for (Machine machine : cluster.machines(target())) {
+      // These clusters have no monitor that would restart a crashed server.
+      if (hasDatabase
+          && machine.scripts().runsAny(DatabaseGroup.NAME)
+          && machine.scripts().hasCrashedSince(DatabaseGroup.NAME, 0)) {
+        world.trace(machine.name(), "IS REBOOTED by the operator");
+        machine.powerCut();
+      }
       chaos.start(machine);
       if (!machine.loadedFile().equals(machine.file()) && round % 3 < 2) {
         machine.reloadFiles();

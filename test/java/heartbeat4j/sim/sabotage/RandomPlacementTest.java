@@ -69,7 +69,8 @@ class RandomPlacementTest {
   }
 
   private static RunSpec draw(long seed, RunSelection selection) {
-    return RunGenerator.draw(seed, selection.with("trial=guarantees").without("administration"));
+    return RunGenerator.draw(
+        seed, selection.with("trial=guarantees").without("administration,database"));
   }
 
   private Optional<String> run(RunSpec spec) {

@@ -89,7 +89,7 @@ class SabotageTest {
     return FixedRuns.searchOrder(
         larger ? "more-than-two-nodes" : "pairs",
         FIRST_SEEDS.getOrDefault(sabotage, larger ? 2000000000000001L : 1L),
-        seed -> RunGenerator.draw(seed, selection));
+        seed -> RunGenerator.draw(seed, selection.without("database")));
   }
 
   /** These need a sequence of events that few random seeds produce. */

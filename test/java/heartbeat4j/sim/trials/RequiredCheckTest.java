@@ -49,7 +49,7 @@ class RequiredCheckTest {
   }
 
   private static RunSpec draw(long seed, RunSelection selection) {
-    return RunGenerator.draw(seed, selection.without("trial=reloads"));
+    return RunGenerator.draw(seed, selection.without("trial=reloads,database"));
   }
 
   @ParameterizedTest

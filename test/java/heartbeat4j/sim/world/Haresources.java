@@ -4,11 +4,14 @@ import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.sim.database.DatabaseGroup;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /** Generates haresources files, and an operator's edits to them. */
 public final class Haresources {
@@ -60,6 +63,17 @@ public final class Haresources {
    * The file after one edit. A line is named after its first resource, so most edits rename one.
    */
   public List<Group> edit(List<Group> file) {
+    return keepingDatabase(file, this::editAnyLine);
+  }
+
+  /** The line of a database is not edited, because its address and its checks are fixed. */
+  private static List<Group> keepingDatabase(List<Group> file, UnaryOperator<List<Group>> edit) {
+    List<Group> others = file.stream().filter(it -> !DatabaseGroup.isIn(it)).toList();
+    return Stream.concat(edit.apply(others).stream(), file.stream().filter(DatabaseGroup::isIn))
+        .toList();
+  }
+
+  private List<Group> editAnyLine(List<Group> file) {
     return switch (random.nextInt(8)) {
       case 0 -> editInside(file);
       case 1 -> editInside(editAtEnds(file));
@@ -167,6 +181,10 @@ public final class Haresources {
    * @param resource the edit applies to this resource, or to its line
    */
   public List<Group> regroup(List<Group> file, Resource resource) {
+    return keepingDatabase(file, it -> regroupAnyLine(it, resource));
+  }
+
+  private List<Group> regroupAnyLine(List<Group> file, Resource resource) {
     Group from =
         file.stream()
             .filter(it -> it.resources().contains(resource))

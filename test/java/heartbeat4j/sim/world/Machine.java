@@ -17,9 +17,12 @@ import heartbeat4j.protocol.model.step.Event;
 import heartbeat4j.protocol.model.step.MemberState;
 import heartbeat4j.protocol.model.step.RequestId;
 import heartbeat4j.protocol.ownership.RestartRules;
+import heartbeat4j.protocol.replication.model.ReplicationView;
 import heartbeat4j.protocol.wire.auth.Keyring;
 import heartbeat4j.sim.checks.MajoritySafety;
 import heartbeat4j.sim.checks.StopOrderCheck;
+import heartbeat4j.sim.database.DatabaseDaemon;
+import heartbeat4j.sim.database.SimulatedMember;
 import heartbeat4j.sim.sabotage.Sabotage;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -205,6 +208,17 @@ public final class Machine {
     return daemon.map(d -> d.program().view(moment()));
   }
 
+  Optional<DatabaseDaemon> databaseDaemon() {
+    return daemon.flatMap(SimulatedProcess::database);
+  }
+
+  /** What the daemon knows about the database, if there is one. */
+  List<ReplicationView> replicationViews() {
+    return world.database().flatMap(it -> it.database().member(name)).stream()
+        .map(SimulatedMember::view)
+        .toList();
+  }
+
   public Optional<NodeProgram> program() {
     return daemon.map(SimulatedProcess::program);
   }
@@ -276,6 +290,7 @@ public final class Machine {
     directories.takeRestartState();
     announcedRestartEnd = Moment.LONG_AGO;
     scripts.powerCut();
+    world.database().ifPresent(it -> it.database().onPowerCut(name));
     world.verifier().verdicts().resourcesChanged();
     world.verifier().roles().onPowerCut(this);
   }
@@ -621,6 +636,7 @@ public final class Machine {
 
   void onDaemonGone() {
     watchdog.close();
+    databaseDaemon().ifPresent(DatabaseDaemon::end);
     daemon = Optional.empty();
     openRequests.clear();
     recordDaemonState();

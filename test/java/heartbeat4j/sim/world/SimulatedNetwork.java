@@ -154,6 +154,21 @@ public final class SimulatedNetwork {
     return false;
   }
 
+  /** A replica connects on the first link only. */
+  public boolean reachesOnFirstLink(int from, int to) {
+    return !isCut(new Path(from, to, 0));
+  }
+
+  public long lagOnFirstLink(int from, int to) {
+    Lag lag = lags.get(new Path(from, to, 0));
+    return lag == null || world.now() >= lag.until() ? 0 : lag.nanos();
+  }
+
+  /** Whether no fault has been injected since the last healing. */
+  public boolean isFaultless() {
+    return faults.equals(Faults.NONE) && cutUntil.isEmpty() && lags.isEmpty();
+  }
+
   private boolean isCut(Path path) {
     return cutUntil.getOrDefault(path, 0L) > world.now();
   }

@@ -33,6 +33,7 @@ import heartbeat4j.protocol.model.step.TakeoverWaits;
 import heartbeat4j.sim.checks.PassiveProgram;
 import heartbeat4j.sim.checks.SegmentedHeartbeats;
 import heartbeat4j.sim.checks.Violation;
+import heartbeat4j.sim.database.DatabaseDaemon;
 import heartbeat4j.sim.heartbeat3.Heartbeat3Error;
 import heartbeat4j.sim.heartbeat3.Heartbeat3Host;
 import heartbeat4j.sim.heartbeat3.Heartbeat3Node;
@@ -96,6 +97,7 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
   private boolean writeRetryScheduled;
   private final SimulatedAddresses addresses;
   private final NodeProgram program;
+  private Optional<DatabaseDaemon> database = Optional.empty();
   private boolean paused;
   private long pausedAt;
   private long warmUpStartedAt;
@@ -146,6 +148,10 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
     return program instanceof EngineProgram(Engine engine) ? Optional.of(engine) : Optional.empty();
   }
 
+  Optional<DatabaseDaemon> database() {
+    return database;
+  }
+
   long processId() {
     return processId;
   }
@@ -161,6 +167,10 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
   // ---- input and faults ----
 
   void begin() {
+    database =
+        world
+            .database()
+            .map(it -> new DatabaseDaemon(it, machine, engine().orElseThrow(), this::schedule));
     for (Group left : machine.marks().values()) {
       engine().ifPresent(it -> it.onAddressEvent(now(), machine.leases().adopt(left)));
     }
@@ -238,6 +248,9 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
   }
 
   private void scheduleWake() {
+    if (!gone && database.isPresent()) {
+      database.get().observe(shuttingDown);
+    }
     if (gone || program.hasEnded() || program.wakeAt().equals(Moment.NEVER)) {
       return;
     }
@@ -517,6 +530,12 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
   @Override
   public void abortScript(JobId job) {
     machine.scripts().abort(job);
+    database.ifPresent(it -> it.abort(job));
+  }
+
+  @Override
+  public void onOutOfBandMessage(Message message) {
+    database.ifPresent(it -> it.onOutOfBandMessage(message));
   }
 
   @Override

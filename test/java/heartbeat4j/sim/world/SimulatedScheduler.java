@@ -22,7 +22,7 @@ public final class SimulatedScheduler {
   private long submitted;
   private long now;
 
-  long now() {
+  public long now() {
     return now;
   }
 

@@ -12,6 +12,8 @@ import heartbeat4j.protocol.model.resource.Verb;
 import heartbeat4j.protocol.model.step.Action;
 import heartbeat4j.protocol.resources.GroupRunner;
 import heartbeat4j.protocol.resources.address.AddressMachine;
+import heartbeat4j.sim.database.DatabaseGroup;
+import heartbeat4j.sim.database.SimulatedServer;
 import heartbeat4j.sim.sabotage.Sabotage;
 import java.util.EnumMap;
 import java.util.List;
@@ -221,7 +223,9 @@ public final class SimulatedScripts {
     if (forGood) {
       crashing.add(slot);
     }
-    if (runs(slot)) {
+    if (isPrimaryServer(slot)) {
+      server().crash();
+    } else if (runs(slot)) {
       world.trace(machine.name(), "%s DIES".formatted(slot.resource()));
       crashedAt.put(slot, world.now());
       crashCounts.merge(slot, 1, Integer::sum);
@@ -341,6 +345,17 @@ public final class SimulatedScripts {
   void run(Action.RunScript job, Consumer<ScriptResult> whenDone) {
     ResourceSlot slot = slotOf(job);
     register(job, slot);
+    if (isDatabase(slot) && job.purpose() != Action.RunScript.Purpose.APPLICATION_CHECK) {
+      machine
+          .databaseDaemon()
+          .orElseThrow()
+          .run(job, result -> whenDone.accept(endDatabaseRequest(job, slot, result)));
+    } else {
+      runScript(job, slot, whenDone);
+    }
+  }
+
+  private void runScript(Action.RunScript job, ResourceSlot slot, Consumer<ScriptResult> whenDone) {
     boolean application = job.purpose() == Action.RunScript.Purpose.APPLICATION_CHECK;
     boolean injectable = !application && !isUnmonitoredStrayCheck(job);
     Long slow = injectable ? delays.remove(job.resource() + " " + job.verb().word()) : null;
@@ -612,8 +627,56 @@ public final class SimulatedScripts {
     }
   }
 
+  // ---- the database, which runs while its server does so as a primary ----
+
+  private static boolean isDatabase(ResourceSlot slot) {
+    return slot.resource().equals(DatabaseGroup.RESOURCE);
+  }
+
+  private SimulatedServer server() {
+    return world.database().orElseThrow().database().server(machine.name());
+  }
+
+  private boolean isPrimaryServer(ResourceSlot slot) {
+    return isDatabase(slot) && server().isRunningAsPrimary();
+  }
+
+  /** A primary that ends without the core's request has crashed, as far as the core can tell. */
+  public void onPrimaryChanged(ResourceSlot slot) {
+    RunningOperation operation = busy.get(slot.group());
+    if (isPrimaryServer(slot) || (operation != null && operation.verb() == Verb.STOP)) {
+      setRunning(slot, isPrimaryServer(slot));
+    } else {
+      crash(slot, false);
+    }
+  }
+
+  private ScriptResult endDatabaseRequest(
+      Action.RunScript job, ResourceSlot slot, ScriptResult result) {
+    onScriptEnded(job.group(), slot);
+    boolean fails = !result.succeeded() && (job.verb() != Verb.STATUS || result.exitCode() != 3);
+    recordStatusCall(job, slot, fails);
+    if (job.verb() == Verb.STATUS) {
+      countTimeouts(slot, job.group(), result.timedOut());
+    } else {
+      world.trace(machine.name(), job.verb().word() + " " + job.resource() + " " + !fails);
+    }
+    recordOutcome(job, slot, fails);
+    if (job.verb() == Verb.START && crashing.contains(slot)) {
+      machine.schedule(CRASH_DELAY, () -> crash(slot, false));
+    }
+    return result;
+  }
+
   private void setRunning(ResourceSlot slot, boolean on) {
-    if (on ? running.add(slot) : running.remove(slot)) {
+    if (isDatabase(slot) && on != isPrimaryServer(slot)) {
+      // An operator acts by hand. The server reports the effect, if there is one.
+      if (on) {
+        server().startByHand();
+      } else {
+        server().crash();
+      }
+    } else if (on ? running.add(slot) : running.remove(slot)) {
       if (on) {
         crashedAt.remove(slot);
       }

@@ -9,7 +9,7 @@ public final class StateDirectories {
   private Optional<RestartState> restartState = Optional.empty();
 
   /** While false, every write to the state directory fails and leaves the old content. */
-  boolean isWritable() {
+  public boolean isWritable() {
     return writable;
   }
 

@@ -66,7 +66,4 @@ abstract class TranscriptEffects implements Effects {
 
   @Override
   public void notifyClients(Supplier<List<Field>> message, boolean changed) {}
-
-  @Override
-  public void onOutOfBandMessage(Message message) {}
 }

@@ -5,6 +5,7 @@ import heartbeat4j.protocol.model.status.Finding;
 import heartbeat4j.protocol.model.status.StatusDocument;
 import heartbeat4j.protocol.model.status.StatusProblem;
 import heartbeat4j.protocol.model.status.StatusProblems;
+import heartbeat4j.protocol.replication.status.ReplicatedStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -55,7 +56,7 @@ public final class Verdicts {
   public static Optional<StatusDocument> document(Machine machine) {
     return machine
         .status()
-        .map(
-            it -> StatusDocuments.of(it, machine.moment(), DAEMON, (_, _) -> OptionalLong.empty()));
+        .map(it -> StatusDocuments.of(it, machine.moment(), DAEMON, (_, _) -> OptionalLong.empty()))
+        .map(it -> ReplicatedStatus.addTo(it, machine.replicationViews(), Long::toString));
   }
 }

@@ -26,6 +26,7 @@ import heartbeat4j.protocol.wire.auth.Key;
 import heartbeat4j.protocol.wire.auth.Keyring;
 import heartbeat4j.protocol.wire.auth.Method;
 import heartbeat4j.sim.checks.Verifier;
+import heartbeat4j.sim.database.DatabaseGroup;
 import heartbeat4j.sim.sabotage.Forger;
 import heartbeat4j.sim.sabotage.Sabotage;
 import java.nio.charset.StandardCharsets;
@@ -102,6 +103,7 @@ public final class World {
   private long packets;
   private Optional<Random> versions = Optional.empty();
   private final GroupMoves[] moves;
+  private Optional<DatabaseGroup> database = Optional.empty();
   private Optional<Row> row = Optional.empty();
 
   public World(
@@ -174,8 +176,7 @@ public final class World {
                     : lease)
             .flaps(sabotage == Sabotage.MOVES_ARE_NOT_COUNTED ? FlapLimit.OFF : flaps)
             .tiebreaker(sabotage == Sabotage.TIEBREAKER_IS_SKIPPED ? Tiebreaker.NONE : tiebreaker)
-            .health(
-                sabotage == Sabotage.HEALTH_CHECKS_ARE_IGNORED ? HealthRules.NONE : checks.rules())
+            .health(healthRules(machines.get(index)))
             .probesAddresses(probesAddresses)
             .moves(moves[index])
             .build();
@@ -186,6 +187,26 @@ public final class World {
         ENCODING_OPTIONS,
         new NodeUuid(index + 1, 7),
         placement);
+  }
+
+  private HealthRules healthRules(Machine machine) {
+    HealthRules rules =
+        sabotage == Sabotage.HEALTH_CHECKS_ARE_IGNORED ? HealthRules.NONE : checks.rules();
+    return database.map(it -> it.addCheck(machine, rules)).orElse(rules);
+  }
+
+  /** Called before any daemon starts. */
+  public void setDatabase(DatabaseGroup group) {
+    database = Optional.of(group);
+  }
+
+  public Optional<DatabaseGroup> database() {
+    return database;
+  }
+
+  /** The database, if it is a resource of this line. */
+  public Optional<DatabaseGroup> databaseOf(Group line) {
+    return database.filter(_ -> DatabaseGroup.isIn(line));
   }
 
   /** For the machines that have the keys of the whole cluster. */

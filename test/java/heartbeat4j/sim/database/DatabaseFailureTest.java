@@ -1,0 +1,306 @@
+package heartbeat4j.sim.database;
+
+import static heartbeat4j.sim.world.Time.SECOND;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.policy.Failback;
+import heartbeat4j.protocol.model.policy.Monitor;
+import heartbeat4j.protocol.replication.model.ReplicationRequest;
+import heartbeat4j.protocol.replication.model.Requirement;
+import heartbeat4j.protocol.wire.auth.Method;
+import heartbeat4j.sim.faults.Cuts;
+import heartbeat4j.sim.members.EditedCluster;
+import heartbeat4j.sim.sabotage.Sabotage;
+import heartbeat4j.sim.world.ClusterSetup;
+import heartbeat4j.sim.world.Faults;
+import heartbeat4j.sim.world.Machine;
+import heartbeat4j.sim.world.Verdicts;
+import heartbeat4j.sim.world.World;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Fixed failures of a pair with a witness, without fencing. It begins with the primary on alice and
+ * its replica on bob. {@link CommitLedger} fails a test as soon as a commit is at risk.
+ */
+class DatabaseFailureTest {
+  private final World world =
+      new World(
+          new Random(1),
+          Faults.NONE,
+          EditedCluster.TIMING,
+          ClusterSetup.heartbeat4jOnly(Failback.OFF, 3, 1),
+          List.of(DatabaseGroup.line(NodeName.of("alice"))),
+          Sabotage.NONE,
+          Method.SHA1,
+          World.NO_TRANSCRIPT);
+  private final Machine alice = world.machines().get(0);
+  private final Machine bob = world.machines().get(1);
+  private final Machine carol = world.machines().get(2);
+  private final DatabaseGroup group =
+      DatabaseGroup.install(
+          world,
+          new Random(2),
+          new SimulatedDatabase.Options(true, EditedCluster.TIMING.deadtime(), true));
+  private final SimulatedDatabase database = group.database();
+
+  @BeforeEach
+  void startCluster() {
+    Duration interval = Duration.ofSeconds(2);
+    world
+        .checks()
+        .monitor(
+            List.of(
+                new Monitor(DatabaseGroup.NAME, Optional.empty(), interval, interval, 2, 1, 2)));
+    world.machines().forEach(Machine::start);
+    requireProtectedOn(alice);
+  }
+
+  @Test
+  void replicaTakesOverAfterAPowerCutAndTheFormerPrimaryIsRewound() {
+    server(bob).blockPortUntil(world.now() + 2 * SECOND);
+    server(alice).commit(100);
+    run(1);
+    alice.powerCut();
+    run(8);
+    assertTrue(commitsFlowOn(bob));
+
+    alice.start();
+
+    requireProtectedOn(bob);
+    assertEquals(1, database.ledger().rewinds());
+  }
+
+  @Test
+  void crashedServerRestartsInPlaceAndKeepsItsReplica() {
+    long version = database.record().version();
+
+    server(alice).crash();
+    run(10);
+
+    requireProtectedOn(alice);
+    assertEquals(version, database.record().version());
+  }
+
+  @Test
+  void staleReplicaWaitsForThePrimaryEvenAfterTheWitnessIsReinstalled() {
+    loseReplicaAndThenPrimary();
+    carol.powerCut();
+    database.file(carol.name()).wipe();
+    carol.start();
+    run(120);
+    assertFalse(server(bob).isRunningAsPrimary());
+
+    alice.start();
+
+    requireProtectedOn(alice);
+  }
+
+  @Test
+  void formerPrimaryNeedsACopyAfterAnAcceptedLoss() {
+    loseReplicaAndThenPrimary();
+    assertFalse(server(bob).isRunningAsPrimary());
+
+    DatabaseChaos.acceptLoss(database, bob.name());
+    run(10);
+    alice.start();
+    run(20);
+
+    assertTrue(commitsFlowOn(bob));
+    requireRepairByCopy(alice, bob);
+    assertEquals(0, database.ledger().rewinds());
+  }
+
+  private void loseReplicaAndThenPrimary() {
+    bob.powerCut();
+    run(7);
+    assertTrue(commitsFlowOn(alice));
+    alice.powerCut();
+    bob.start();
+    run(30);
+  }
+
+  @Test
+  void primaryThatIsCutOffFromItsReplicaContinuesWithTheWitness() {
+    Cuts.partition(world, List.of(alice), List.of(bob));
+    run(7);
+
+    assertTrue(commitsFlowOn(alice));
+    assertEquals(Optional.empty(), database.record().replica());
+
+    world.network().heal();
+    requireProtectedOn(alice);
+  }
+
+  @Test
+  void primaryWhoseDaemonHangsAcknowledgesNothingAfterTheTakeover() {
+    alice.pause();
+    run(20);
+
+    assertTrue(server(alice).acceptsWrites());
+    assertTrue(server(alice).waitedNanos() > 5 * SECOND);
+    assertTrue(commitsFlowOn(bob));
+
+    alice.resume();
+    requireProtectedOn(bob);
+  }
+
+  @Test
+  void replicaStartsAfterATotalPowerFailureWithoutThePrimary() {
+    world.machines().forEach(Machine::powerCut);
+    bob.start();
+    carol.start();
+    run(25);
+
+    assertTrue(commitsFlowOn(bob));
+  }
+
+  @Test
+  void overriddenSettingRemovesTheReplicaUntilItIsAdmittedAgain() {
+    long version = database.record().version();
+
+    server(alice).override(Requirement.NOBODY);
+    run(3);
+
+    requireProtectedOn(alice);
+    assertEquals(version + 2, database.record().version());
+    assertEquals(Optional.empty(), server(alice).directory().override);
+  }
+
+  @Test
+  void replicaNeedsACopyOnceItsLogIsRecycled() {
+    bob.powerCut();
+    run(10);
+    server(alice).recycleLog();
+    bob.start();
+    run(10);
+
+    requireRepairByCopy(bob, alice);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void replicaTakesOverFromAPrimaryWithAnEmptyOrForeignDirectory(boolean foreign) {
+    alice.powerCut();
+    substitute(alice, foreign ? DatabaseChaos.foreignDirectory() : DataDirectory.empty());
+    alice.start();
+    run(20);
+
+    assertTrue(commitsFlowOn(bob));
+    requireRepairByCopy(alice, bob);
+  }
+
+  @Test
+  void directoryFromThreeSecondsAgoIsRecognisedWhileAnotherDaemonRuns() {
+    restoreLonePrimary(3, List.of(alice));
+
+    assertFalse(server(alice).isRunningAsPrimary());
+  }
+
+  @Test
+  void directoryFromHalfAMinuteAgoIsRecognisedAfterATotalPowerFailure() {
+    restoreLonePrimary(33, List.of(alice, carol));
+
+    assertFalse(server(alice).isRunningAsPrimary());
+  }
+
+  @Test
+  void youngerDirectoryIsNotRecognisedAfterATotalPowerFailure() {
+    assertThrows(OutsideGuarantee.class, () -> restoreLonePrimary(3, List.of(alice, carol)));
+  }
+
+  /** The replica is off, so only the floor can reveal the age of the primary's directory. */
+  private void restoreLonePrimary(int ageSeconds, List<Machine> rebooted) {
+    bob.powerCut();
+    run(10);
+    DataDirectory backup = server(alice).directory().copy();
+    run(ageSeconds);
+    rebooted.forEach(Machine::powerCut);
+    substitute(alice, backup);
+    rebooted.forEach(Machine::start);
+    run(60);
+  }
+
+  @Test
+  void operatorRecreatesARecordWhoseMajorityIsLost() {
+    world.machines().forEach(Machine::powerCut);
+    database.file(bob.name()).wipe();
+    database.file(carol.name()).wipe();
+    world.machines().forEach(Machine::start);
+    run(30);
+    assertFalse(server(alice).isRunningAsPrimary());
+
+    DatabaseChaos.acceptLoss(database, alice.name());
+    run(20);
+
+    requireRepairByCopy(bob, alice);
+  }
+
+  @Test
+  void acceptLossFailsIfTheRecordIsNotTheOneThatWasShown() {
+    bob.powerCut();
+    run(10);
+    alice.powerCut();
+    database.file(alice.name()).wipe();
+    bob.start();
+    alice.start();
+    List<ReplicationRequest.Result> results = new ArrayList<>();
+
+    database
+        .member(alice.name())
+        .orElseThrow()
+        .submit(new ReplicationRequest.AcceptLoss(0), 10 * SECOND, it -> results.add(it.result()));
+    run(2);
+
+    assertEquals(List.of(ReplicationRequest.Result.FAILED), results);
+  }
+
+  private void requireRepairByCopy(Machine replica, Machine primary) {
+    assertEquals(
+        List.of(DatabaseGroup.NAME.text()), Verdicts.subjectsOf(carol, "replica_needs_copy"));
+    database
+        .member(replica.name())
+        .orElseThrow()
+        .submit(new ReplicationRequest.Copy(), 10 * SECOND);
+    requireProtectedOn(primary);
+  }
+
+  private void requireProtectedOn(Machine primary) {
+    List<NodeName> members = world.clusterSetup().names();
+    new DatabaseLiveness(database, members, members.subList(0, 2), 30 * SECOND).awaitProtection();
+    assertEquals(primary.name(), database.record().primary());
+    world.verifier().verdicts().requireNoAlarm();
+  }
+
+  private boolean commitsFlowOn(Machine primary) {
+    WalRecord before = database.ledger().newestCommit();
+    run(2);
+    WalRecord newest = database.ledger().newestCommit();
+    return !newest.equals(before)
+        && server(primary).isRunningAsPrimary()
+        && server(primary).directory().holds(newest);
+  }
+
+  private void substitute(Machine machine, DataDirectory directory) {
+    DatabaseChaos.substitute(database, server(machine), directory);
+  }
+
+  private SimulatedServer server(Machine machine) {
+    return database.server(machine.name());
+  }
+
+  private void run(int seconds) {
+    database.runFor(seconds * SECOND);
+  }
+}
