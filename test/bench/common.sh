@@ -24,6 +24,10 @@ die() {
     exit 1
 }
 
+need() { # need PROGRAM PACKAGES
+    command -v "$1" >/dev/null || die "$1 is missing: apt-get install --no-install-recommends $2"
+}
+
 check_machine() {
     [ "$(id -u)" = 0 ] || die "run it as root: hosts are made of network namespaces"
     [ -x "$home/bin/heartbeat" ] || die "no $home; build it: mvn -q -DskipTests package"
@@ -106,9 +110,12 @@ programs() { # this machine, and what is compared on it
         "$(keepalived --version 2>&1 | head -n 1)"
 }
 
-run_java() { # run_java CLASS ARGUMENT...: one of the benchmarks that are written in Java
-    local classes=$project/target/test-classes
-    [ -e "$classes/${1//.//}.class" ] || die "no $classes; build it: mvn -q -DskipTests package"
+# run_java [-DNAME=VALUE]... CLASS ARGUMENT...: one of the benchmarks that are written in Java.
+# The variable libraries, if set, is added to the class path.
+run_java() {
+    local classes=$project/target/test-classes class
+    for class; do [[ $class = -D* ]] || break; done
+    [ -e "$classes/${class//.//}.class" ] || die "no $classes; build it: mvn -q -DskipTests package"
     # Finds Java as the commands do.
     # shellcheck source=../../src/main/launcher/heartbeat-java.sh
     . "$home/lib/heartbeat-java.sh"
@@ -116,5 +123,5 @@ run_java() { # run_java CLASS ARGUMENT...: one of the benchmarks that are writte
     # The benchmarks need this build's classes, also with an older HEARTBEAT_HOME.
     # shellcheck disable=SC2154  # find_java sets it.
     (cd "$project" && exec "$java" -XX:+UseSerialGC -Xmx128m --enable-native-access=ALL-UNNAMED \
-        -Dheartbeat.home="$home" -cp "$classes:$project/target/classes:$home/lib/*" "$@")
+        -Dheartbeat.home="$home" -cp "$classes:$project/target/classes:$home/lib/*${libraries:+:$libraries}" "$@")
 }

@@ -23,10 +23,6 @@ set -u
 # shellcheck source-path=SCRIPTDIR source=common.sh
 . "$(dirname "$0")/common.sh"
 
-need() { # need PROGRAM PACKAGES
-    command -v "$1" >/dev/null || die "$1 is missing: apt-get install --no-install-recommends $2"
-}
-
 rounds=${1:-5}
 [[ $rounds =~ ^[1-9][0-9]{0,2}$ ]] || die "\"$rounds\" is not a number of rounds from 1 to 999"
 check_machine
