@@ -292,7 +292,10 @@ class PostgresqlDriverIT {
     alice.done(new Checkpoint());
     assertInstanceOf(Outcome.NeedsCopy.class, bob.run(new Compare(alice.source())));
 
-    Files.delete(bob.cluster().standbySignal());
+    bob.done(new Start());
+    bob.await(Activity.READY);
+    bob.promote();
+    bob.done(new Stop());
     bob.done(new Start());
     bob.await(Activity.READY);
     assertEquals("120", bob.sql("SHOW max_connections"));

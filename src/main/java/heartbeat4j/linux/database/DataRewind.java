@@ -97,6 +97,7 @@ final class DataRewind {
       if (!data.wasShutDownCleanly()
           || (data.wasReplica() && data.recoveryOffset() < end.offset())) {
         new ManagedSettings(cluster).raiseLimits(data);
+        cluster.createStandbySignal();
         replayLog(end);
       }
     } else if (!data.wasShutDownCleanly()) {
@@ -201,7 +202,7 @@ final class DataRewind {
 
   /** The settings are stored again, because pg_rewind copies the source's ALTER SYSTEM values. */
   private void makeReplica(Source source, NodeName self) throws IOException {
-    cluster.write(cluster.standbySignal(), "", PostgresqlCluster.PRIVATE_MODE);
+    cluster.createStandbySignal();
     new ManagedSettings(cluster).follow(source.address(), self);
   }
 }

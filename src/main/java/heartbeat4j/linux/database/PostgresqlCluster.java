@@ -40,6 +40,14 @@ record PostgresqlCluster(
   static final String PUBLIC_MODE = "rw-r--r--";
   static final String PRIVATE_MODE = "rw-------";
 
+  /** The control file begins with the system identifier, two version numbers and the state. */
+  private static final int CONTROL_STATE_OFFSET = 16;
+
+  private static final int CONTROL_HEADER_BYTES = CONTROL_STATE_OFFSET + Integer.BYTES;
+
+  /** DB_SHUTDOWNED_IN_RECOVERY and DB_IN_ARCHIVE_RECOVERY. */
+  private static final Set<Integer> REPLICA_STATES = Set.of(2, 5);
+
   /** Empty if PostgreSQL is not installed, or the cluster has no configuration. */
   static Optional<PostgresqlCluster> load(PostgresqlInstance instance) throws IOException {
     if (!instance.isInstalled() || !PathStamp.exists(instance.configFile())) {
@@ -116,7 +124,7 @@ record PostgresqlCluster(
     return Objects.requireNonNull(dataDirectory.getParent());
   }
 
-  /** What the names of the files say about the data; their contents may still be damaged. */
+  /** The role of the data, without a test of whether its files are intact. */
   Data data() throws IOException {
     if (!PathStamp.exists(controlFile())) {
       return isEmpty() ? Data.NONE : Data.DAMAGED;
@@ -129,7 +137,18 @@ record PostgresqlCluster(
     if (PathStamp.exists(standbySignal())) {
       return Data.REPLICA;
     }
-    return PathStamp.exists(rewindMarker()) ? Data.DAMAGED : Data.PRIMARY;
+    Data data = isInRecovery() ? Data.REPLICA : Data.PRIMARY;
+    return PathStamp.exists(rewindMarker()) ? Data.DAMAGED : data;
+  }
+
+  /**
+   * A promotion removes standby.signal before it begins the new timeline. After a crash in between,
+   * the server would continue its former primary's timeline, so the control file decides.
+   */
+  private boolean isInRecovery() throws IOException {
+    ByteBuffer header = readControlHeader();
+    return header.remaining() == CONTROL_HEADER_BYTES
+        && REPLICA_STATES.contains(header.getInt(CONTROL_STATE_OFFSET));
   }
 
   private boolean isEmpty() throws IOException {
@@ -142,11 +161,15 @@ record PostgresqlCluster(
 
   /** The first field of the control file in every version; empty without that file. */
   String systemId() throws IOException {
+    ByteBuffer header = readControlHeader();
+    return header.remaining() < Long.BYTES ? "" : Long.toUnsignedString(header.getLong());
+  }
+
+  private ByteBuffer readControlHeader() throws IOException {
     try (InputStream file = Files.newInputStream(controlFile())) {
-      ByteBuffer bytes = ByteBuffer.wrap(file.readNBytes(8)).order(ByteOrder.nativeOrder());
-      return bytes.remaining() < 8 ? "" : Long.toUnsignedString(bytes.getLong());
+      return ByteBuffer.wrap(file.readNBytes(CONTROL_HEADER_BYTES)).order(ByteOrder.nativeOrder());
     } catch (NoSuchFileException _) {
-      return "";
+      return ByteBuffer.allocate(0);
     }
   }
 
@@ -205,6 +228,12 @@ record PostgresqlCluster(
         .setPermissions(PosixFilePermissions.fromString(mode));
     Files.setAttribute(path, "unix:gid", groupId, NOFOLLOW_LINKS);
     Files.setAttribute(path, "unix:uid", userId, NOFOLLOW_LINKS);
+  }
+
+  void createStandbySignal() throws IOException {
+    if (!PathStamp.exists(standbySignal())) {
+      write(standbySignal(), "", PRIVATE_MODE);
+    }
   }
 
   void removeRewindMarker() throws IOException {

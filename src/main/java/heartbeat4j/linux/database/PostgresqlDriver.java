@@ -126,7 +126,7 @@ final class PostgresqlDriver implements DatabaseDriver {
     ManagedSettings settings = new ManagedSettings(cluster);
     settings.follow(address, self);
     if (data == Data.PRIMARY) {
-      cluster.write(cluster.standbySignal(), "", PostgresqlCluster.PRIVATE_MODE);
+      cluster.createStandbySignal();
     }
     if (stuck || (running && settings.raiseLimits(ControlData.require(cluster)))) {
       control.stop(cluster);

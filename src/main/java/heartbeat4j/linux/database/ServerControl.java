@@ -95,6 +95,7 @@ final class ServerControl {
 
   private static void prepareReplica(PostgresqlCluster cluster) throws IOException {
     ControlData control = ControlData.require(cluster);
+    cluster.createStandbySignal();
     new ManagedSettings(cluster).raiseLimits(control);
     // The log of a cleanly stopped primary is complete, and that of a new copy is its source's.
     if ((control.wasReplica() || !control.wasShutDownCleanly())

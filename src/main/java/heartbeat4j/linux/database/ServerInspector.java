@@ -65,7 +65,8 @@ final class ServerInspector {
           describeFiles(cluster, members, data, activity, LogPosition.NONE);
       case ServerMonitor.Reading.Answered answer -> {
         // A promotion removes standby.signal shortly before the recovery ends.
-        boolean changing = answer.sample().inRecovery() && data != Data.REPLICA;
+        boolean changing =
+            answer.sample().inRecovery() && !PathStamp.exists(cluster.standbySignal());
         yield changing || data == Data.DAMAGED
             ? describeFiles(cluster, members, data, Activity.BUSY, LogPosition.NONE)
             : describeAnswer(answer, address(members, postmaster.port()), members);

@@ -1,0 +1,60 @@
+package heartbeat4j.linux.database;
+
+import static heartbeat4j.linux.database.PostgresqlNode.ALICE;
+import static heartbeat4j.linux.database.PostgresqlNode.BOB;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import heartbeat4j.protocol.replication.model.DatabaseState.Activity;
+import heartbeat4j.protocol.replication.model.DatabaseState.Data;
+import heartbeat4j.protocol.replication.model.DriverOperation.Start;
+import heartbeat4j.protocol.replication.model.LogPosition;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The driver with real servers, after ill-timed crashes and an operator's changes. */
+class PostgresqlSafetyIT {
+  @TempDir static Path shared;
+
+  @TempDir(factory = PostgresqlDriverIT.InMemory.class)
+  Path directory;
+
+  private PostgresqlNode alice;
+  private PostgresqlNode bob;
+
+  @BeforeEach
+  void createPrimary() throws IOException {
+    alice = new PostgresqlNode(directory, ALICE);
+    bob = new PostgresqlNode(directory, BOB);
+    alice.createPrimary(shared.resolve("alice"));
+  }
+
+  @AfterEach
+  void stopServers() throws IOException {
+    if (bob != null) {
+      alice.close();
+      bob.close();
+    }
+  }
+
+  @Test
+  void crashDuringPromotionLeavesReplicaThatGetsNewTimeline() throws IOException {
+    bob.copyAndFollow(alice);
+    alice.crash();
+    LogPosition fork = bob.crash().logEnd();
+    // The promotion has removed the signal, and has written no record yet.
+    Files.delete(bob.cluster().standbySignal());
+
+    assertEquals(Data.REPLICA, bob.inspect().data());
+    bob.done(new Start());
+    assertEquals(Data.REPLICA, bob.await(Activity.READY).data());
+    bob.promote();
+
+    assertEquals(fork.timeline() + 1, bob.inspect().logEnd().timeline());
+    assertEquals(Data.PRIMARY, bob.crash().data());
+  }
+}
