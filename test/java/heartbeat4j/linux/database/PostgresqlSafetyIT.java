@@ -6,8 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import heartbeat4j.protocol.replication.model.DatabaseState.Activity;
 import heartbeat4j.protocol.replication.model.DatabaseState.Data;
+import heartbeat4j.protocol.replication.model.DriverOperation.Require;
 import heartbeat4j.protocol.replication.model.DriverOperation.Start;
 import heartbeat4j.protocol.replication.model.LogPosition;
+import heartbeat4j.protocol.replication.model.Requirement;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,5 +58,23 @@ class PostgresqlSafetyIT {
 
     assertEquals(fork.timeline() + 1, bob.inspect().logEnd().timeline());
     assertEquals(Data.PRIMARY, bob.crash().data());
+  }
+
+  @Test
+  void targetOfAnEarlierRecoveryDoesNotEndTheReplay() throws IOException {
+    alice.sql("ALTER SYSTEM SET recovery_target_name = 'nightly'");
+    alice.sql("ALTER SYSTEM SET recovery_target_timeline = 'current'");
+    bob.copyAndFollow(alice);
+    alice.done(new Require(new Requirement.Replica(BOB)));
+    alice.sql("SELECT pg_create_restore_point('nightly')");
+    alice.sql("INSERT INTO rows VALUES (1)");
+    LogPosition committed = alice.crash().logEnd();
+    assertEquals(committed.timeline(), bob.inspect().logEnd().timeline());
+
+    bob.forgetPositions();
+    bob.promote();
+
+    assertEquals("1", bob.sql("SELECT count(*) FROM rows"));
+    alice.follow(bob);
   }
 }

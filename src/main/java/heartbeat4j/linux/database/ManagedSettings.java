@@ -33,6 +33,18 @@ final class ManagedSettings {
           new Limit("max_prepared_transactions", "max_prepared_xacts", 0),
           new Limit("max_locks_per_transaction", "max_locks_per_xact", 64));
 
+  /**
+   * A restore from a backup leaves these behind, and a primary ignores them. A replica would still
+   * confirm the commits after such a target, and discard them when it is promoted.
+   */
+  private static final List<String> RECOVERY_TARGETS =
+      List.of(
+          "recovery_target",
+          "recovery_target_lsn",
+          "recovery_target_name",
+          "recovery_target_time",
+          "recovery_target_xid");
+
   private final PostgresqlCluster cluster;
 
   ManagedSettings(PostgresqlCluster cluster) {
@@ -54,7 +66,22 @@ final class ManagedSettings {
     Map<String, String> settings = new LinkedHashMap<>();
     settings.put("primary_conninfo", upstream);
     settings.put("primary_slot_name", "");
+    RECOVERY_TARGETS.forEach(name -> settings.put(name, ""));
+    settings.put("recovery_target_timeline", "latest");
     write(UPSTREAM, settings);
+  }
+
+  /** Fails if a target has been set since {@link #follow}. */
+  void requireNoRecoveryTarget() throws IOException {
+    for (String name : RECOVERY_TARGETS) {
+      Optional<PostgresqlConfig.Assignment> target =
+          cluster.config().find(name).filter(it -> !it.value().isEmpty());
+      if (target.isPresent()) {
+        throw new IOException(
+            "%s in %s would discard commits; remove it there, and restart PostgreSQL"
+                .formatted(name, target.get().file()));
+      }
+    }
   }
 
   /**

@@ -108,6 +108,7 @@ final class PostgresqlDriver implements DatabaseDriver {
 
   private void promote(PostgresqlCluster cluster) throws IOException {
     ServerControl.requireUsable(cluster);
+    new ManagedSettings(cluster).requireNoRecoveryTarget();
     Postmaster postmaster =
         control
             .find(cluster)
