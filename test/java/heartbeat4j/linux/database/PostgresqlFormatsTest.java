@@ -193,7 +193,7 @@ class PostgresqlFormatsTest {
   }
 
   private static DatabaseState.Primary primary(String... senders) throws IOException {
-    List<String> lines = new ArrayList<>(List.of("server|f|0/40|16777216|f|||3|on|on|\"bob\"|"));
+    List<String> lines = new ArrayList<>(List.of("server|f|0/40|16777216|f|||3|on|on|\"bob\"||"));
     for (String sender : senders) {
       lines.add("sender|" + sender);
     }

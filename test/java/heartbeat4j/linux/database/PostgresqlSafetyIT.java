@@ -2,12 +2,17 @@ package heartbeat4j.linux.database;
 
 import static heartbeat4j.linux.database.PostgresqlNode.ALICE;
 import static heartbeat4j.linux.database.PostgresqlNode.BOB;
+import static heartbeat4j.linux.database.PostgresqlNode.TIMEOUT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.protocol.replication.model.DatabaseState;
 import heartbeat4j.protocol.replication.model.DatabaseState.Activity;
 import heartbeat4j.protocol.replication.model.DatabaseState.Data;
 import heartbeat4j.protocol.replication.model.DriverOperation.Require;
 import heartbeat4j.protocol.replication.model.DriverOperation.Start;
+import heartbeat4j.protocol.replication.model.DriverOperation.Stop;
 import heartbeat4j.protocol.replication.model.LogPosition;
 import heartbeat4j.protocol.replication.model.Requirement;
 import java.io.IOException;
@@ -76,5 +81,29 @@ class PostgresqlSafetyIT {
 
     assertEquals("1", bob.sql("SELECT count(*) FROM rows"));
     alice.follow(bob);
+  }
+
+  @Test
+  void replicaThatHasPausedForHigherLimitIsNotSetUpUntilItRestarts() throws IOException {
+    bob.copyAndFollow(alice);
+    bob.configure("max_connections = 120\n");
+    alice.configure("max_connections = 120\n");
+    alice.done(new Stop());
+    alice.done(new Start());
+    alice.await(Activity.READY);
+    alice.sql("INSERT INTO rows VALUES (1)");
+    long start = System.nanoTime();
+    while (!bob.sql("SELECT pg_is_wal_replay_paused()").equals("t")) {
+      assertTrue(ClusterProcesses.pause(start, TIMEOUT), "the replay has not paused");
+    }
+
+    DatabaseState paused = bob.inspect();
+    assertEquals("", paused.upstream());
+    assertFalse(paused.streaming());
+    bob.follow(alice);
+
+    assertEquals("1", bob.sql("SELECT count(*) FROM rows"));
+    bob.sql("SELECT pg_wal_replay_pause()");
+    assertTrue(bob.inspect().streaming(), "an operator's pause is respected");
   }
 }

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /** Writes the driver's files in conf.d, whose names make the server read them last. */
 final class ManagedSettings {
@@ -44,6 +45,12 @@ final class ManagedSettings {
           "recovery_target_name",
           "recovery_target_time",
           "recovery_target_xid");
+
+  /** An SQL expression for the limits with which the server runs, separated by spaces. */
+  static final String RUNNING_LIMITS =
+      REPLICA_LIMITS.stream()
+          .map(it -> "current_setting('" + it.name + "')")
+          .collect(joining(", ", "concat_ws(' ', ", ")"));
 
   private final PostgresqlCluster cluster;
 
@@ -82,6 +89,22 @@ final class ManagedSettings {
                 .formatted(name, target.get().file()));
       }
     }
+  }
+
+  /**
+   * Whether a replica has paused its replay because the primary has raised a limit. It still
+   * streams, but it exits instead of being promoted.
+   */
+  boolean isPausedByLimit(ServerSample sample) throws IOException {
+    if (sample.limitsIfPaused().isEmpty()) {
+      return false;
+    }
+    ControlData control = ControlData.require(cluster);
+    return IntStream.range(0, REPLICA_LIMITS.size())
+        .anyMatch(
+            i ->
+                control.setting(REPLICA_LIMITS.get(i).controlLabel)
+                    > sample.limitsIfPaused().get(i));
   }
 
   /**

@@ -123,7 +123,8 @@ final class PostgresqlDriver implements DatabaseDriver {
     if (running && data == Data.PRIMARY) {
       throw new IOException("the server runs as a primary");
     }
-    boolean stuck = running && awaitsRestOfRecord(cluster, address, self);
+    boolean stuck =
+        running && (awaitsRestOfRecord(cluster, address, self) || isPausedByLimit(cluster));
     ManagedSettings settings = new ManagedSettings(cluster);
     settings.follow(address, self);
     if (data == Data.PRIMARY) {
@@ -152,6 +153,13 @@ final class PostgresqlDriver implements DatabaseDriver {
             .findEnd()
             .filter(end -> !end.hasReached(answer.logEnd()))
             .isPresent();
+  }
+
+  private boolean isPausedByLimit(PostgresqlCluster cluster) throws IOException {
+    Optional<Postmaster> postmaster = control.find(cluster).filter(Postmaster::ready);
+    return postmaster.isPresent()
+        && monitor.read(cluster, postmaster.get()) instanceof ServerMonitor.Reading.Answered answer
+        && new ManagedSettings(cluster).isPausedByLimit(answer.sample());
   }
 
   /**

@@ -69,18 +69,22 @@ final class ServerInspector {
             answer.sample().inRecovery() && !PathStamp.exists(cluster.standbySignal());
         yield changing || data == Data.DAMAGED
             ? describeFiles(cluster, members, data, Activity.BUSY, LogPosition.NONE)
-            : describeAnswer(answer, address(members, postmaster.port()), members);
+            : describeAnswer(cluster, answer, address(members, postmaster.port()), members);
       }
     };
   }
 
   private DatabaseState describeAnswer(
-      ServerMonitor.Reading.Answered answer, String address, DatabaseDriver.Cluster members)
+      PostgresqlCluster cluster,
+      ServerMonitor.Reading.Answered answer,
+      String address,
+      DatabaseDriver.Cluster members)
       throws IOException {
     ServerSample sample = answer.sample();
     boolean replica = sample.inRecovery();
+    // Without an upstream, it is told to follow again, which restarts it.
     String upstream =
-        replica
+        replica && !new ManagedSettings(cluster).isPausedByLimit(sample)
             ? ConnectionStrings.addressOf(sample.settings().conninfo(), instance, members.self())
             : "";
     return new DatabaseState(

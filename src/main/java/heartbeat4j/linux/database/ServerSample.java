@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The answer of a running server to one inspection.
@@ -18,6 +19,7 @@ import java.util.Set;
  * @param flushed read after all other values; a replica has it on the timeline that it replays
  * @param receiverStarted a replica has read its local log to the end, and has asked for more
  * @param streamingFrom the address from which a replica receives the log, or empty
+ * @param limitsIfPaused {@link ManagedSettings#RUNNING_LIMITS} while the replay is paused
  * @param senders the replication connections, newest first
  */
 record ServerSample(
@@ -30,6 +32,7 @@ record ServerSample(
     String streamingFrom,
     int waitingCommits,
     Settings settings,
+    List<Long> limitsIfPaused,
     List<Sender> senders) {
 
   /** Planning these statements costs more than running them. */
@@ -44,7 +47,8 @@ record ServerSample(
           (SELECT count(*) FROM pg_stat_get_activity(NULL) WHERE wait_event = 'SyncRep') END,
         current_setting('synchronous_commit'), current_setting('fsync'),
         translate(current_setting('synchronous_standby_names'), E'\\t\\n\\r', '   '),
-        translate(current_setting('primary_conninfo'), E'\\t\\n\\r', '   ')
+        translate(current_setting('primary_conninfo'), E'\\t\\n\\r', '   '),
+        CASE WHEN NOT recovery THEN '' WHEN pg_is_wal_replay_paused() THEN %s END
         FROM pg_is_in_recovery() recovery
         LEFT JOIN pg_stat_get_wal_receiver() receiver ON receiver.status = 'streaming';
       PREPARE senders AS SELECT 'sender', a.application_name,
@@ -53,7 +57,7 @@ record ServerSample(
         FROM pg_stat_get_wal_senders() s, pg_stat_get_activity(s.pid) a
         WHERE s.pid <> pg_backend_pid() ORDER BY a.backend_start DESC;
       """
-          .formatted(ConnectionStrings.ROLE);
+          .formatted(ManagedSettings.RUNNING_LIMITS, ConnectionStrings.ROLE);
 
   /** IDENTIFY_SYSTEM comes last, so that a promoted server never has its former timeline. */
   static final String QUERY = "EXECUTE server \\; EXECUTE senders; IDENTIFY_SYSTEM;";
@@ -92,6 +96,10 @@ record ServerSample(
           server.get(5).isEmpty() ? "" : ConnectionStrings.address(server.get(5), server.get(6)),
           Integer.parseInt(server.get(7)),
           new Settings(server.get(8), server.get(9).equals("on"), server.get(10), server.get(11)),
+          Stream.of(server.get(12).split(" "))
+              .filter(it -> !it.isEmpty())
+              .map(Long::valueOf)
+              .toList(),
           rows.subList(1, rows.size() - 1).stream().map(ServerSample::parseSender).toList());
     } catch (IndexOutOfBoundsException | IllegalArgumentException | NoSuchElementException e) {
       // The rows are not quoted, because a foreign primary_conninfo may contain a password.
