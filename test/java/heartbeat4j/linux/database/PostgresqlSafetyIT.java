@@ -106,4 +106,17 @@ class PostgresqlSafetyIT {
     bob.sql("SELECT pg_wal_replay_pause()");
     assertTrue(bob.inspect().streaming(), "an operator's pause is respected");
   }
+
+  @Test
+  void replicaWhoseLogWasResetIsDamagedInsteadOfAhead() throws IOException {
+    bob.copyAndFollow(alice);
+    bob.done(new Stop());
+
+    ProgramErrors.outputOf(
+        "pg_resetwal", bob.cluster().program("pg_resetwal", "-f", "" + bob.data).run(TIMEOUT));
+
+    DatabaseState state = bob.inspect();
+    assertEquals(LogPosition.NONE, state.secured(), "the primary has " + alice.inspect().logEnd());
+    assertEquals(Data.DAMAGED, state.data());
+  }
 }

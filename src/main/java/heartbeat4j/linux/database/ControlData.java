@@ -54,6 +54,11 @@ record ControlData(Map<String, String> fields) {
     return state().equals("in archive recovery") || state().equals("shut down in recovery");
   }
 
+  /** No replica can start with such a log; pg_resetwal leaves one. */
+  boolean hasMinimalLog() {
+    return fields.getOrDefault("wal_level setting", "").equals("minimal");
+  }
+
   private String state() {
     return fields.getOrDefault("Database cluster state", "");
   }

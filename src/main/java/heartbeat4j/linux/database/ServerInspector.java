@@ -133,7 +133,11 @@ final class ServerInspector {
   }
 
   private static Optional<LogPosition> findEnd(PostgresqlCluster cluster) throws IOException {
-    return ControlData.read(cluster, cluster.dataDirectory()).isPresent()
+    // A reset log ends beyond the primary's, which would then be taken for outdated.
+    boolean replica = cluster.data() == Data.REPLICA;
+    return ControlData.read(cluster, cluster.dataDirectory())
+            .filter(it -> !replica || !it.hasMinimalLog())
+            .isPresent()
         ? new WalDirectory(cluster).findEnd()
         : Optional.empty();
   }
