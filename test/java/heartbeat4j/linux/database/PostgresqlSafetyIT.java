@@ -3,14 +3,18 @@ package heartbeat4j.linux.database;
 import static heartbeat4j.linux.database.PostgresqlNode.ALICE;
 import static heartbeat4j.linux.database.PostgresqlNode.BOB;
 import static heartbeat4j.linux.database.PostgresqlNode.TIMEOUT;
+import static heartbeat4j.linux.database.PostgresqlNode.shell;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.protocol.replication.model.DatabaseState;
 import heartbeat4j.protocol.replication.model.DatabaseState.Activity;
 import heartbeat4j.protocol.replication.model.DatabaseState.Data;
+import heartbeat4j.protocol.replication.model.DriverOperation.Copy;
 import heartbeat4j.protocol.replication.model.DriverOperation.Require;
+import heartbeat4j.protocol.replication.model.DriverOperation.Rewind;
 import heartbeat4j.protocol.replication.model.DriverOperation.Start;
 import heartbeat4j.protocol.replication.model.DriverOperation.Stop;
 import heartbeat4j.protocol.replication.model.LogPosition;
@@ -18,6 +22,7 @@ import heartbeat4j.protocol.replication.model.Requirement;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -118,5 +123,42 @@ class PostgresqlSafetyIT {
     DatabaseState state = bob.inspect();
     assertEquals(LogPosition.NONE, state.secured(), "the primary has " + alice.inspect().logEnd());
     assertEquals(Data.DAMAGED, state.data());
+  }
+
+  @Test
+  void ownerGetsNoFileInDirectoryOfRoot() throws IOException {
+    Path foreign = Files.createDirectory(directory.resolve("root"));
+    Path settings = new ManagedSettings(bob.cluster()).directory();
+    shell("chown root: " + settings);
+    bob.done(new Require(Requirement.BLOCKED));
+
+    shell("mv %1$s %1$s.saved && ln -s %2$s %1$s".formatted(settings, foreign));
+    assertTrue(bob.failure(new Require(Requirement.BLOCKED)).contains("symbolic link"));
+    shell("rm %1$s && mv %1$s.saved %1$s".formatted(settings));
+
+    bob.configure("data_directory = '%s/data'\n".formatted(foreign));
+    assertTrue(bob.failure(new Copy(alice.source())).contains("must belong"));
+    bob.configure("data_directory = '%s/parent/data'\n".formatted(foreign));
+    assertTrue(bob.failure(new Copy(alice.source())).contains("must belong"));
+    assertEquals(List.of(), List.of(foreign.toFile().list()));
+
+    Path rules = Files.writeString(foreign.resolve("rules"), "of root\n");
+    bob.configure("hba_file = '%s'\n".formatted(rules));
+    assertThrows(IOException.class, () -> bob.setup.prepareHost(List.of(), TIMEOUT, "password"));
+    assertEquals("of root\n", Files.readString(rules));
+  }
+
+  @Test
+  void dataInDirectoryOfRootIsCopiedAndRewound() throws IOException {
+    shell("mkdir -p %1$s/mount/data && chown postgres: %1$s/mount/data".formatted(directory));
+    bob.configure("data_directory = '%s/mount/data'\n".formatted(directory));
+    bob.copyAndFollow(alice);
+    bob.promote();
+    bob.done(new Stop());
+
+    bob.done(new Rewind(alice.source()));
+
+    bob.forgetPositions();
+    bob.follow(alice);
   }
 }

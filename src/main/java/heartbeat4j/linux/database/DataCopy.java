@@ -49,6 +49,13 @@ final class DataCopy {
       return Optional.of(
           cluster.walDirectory() + " is a symbolic link, which a copy cannot reproduce");
     }
+    // The owner chooses the path, so root replaces only what that user could have changed.
+    Path parent = cluster.parentDirectory();
+    if (!cluster.owns(cluster.dataDirectory())
+        && !cluster.owns(PathStamp.exists(parent) ? parent : parent.resolve("..").normalize())) {
+      return Optional.of(
+          cluster.dataDirectory() + " must belong to the server's user; create it, and run chown");
+    }
     String escaped = cluster.dataDirectory().toString().replace(" ", "\\040");
     return Files.readAllLines(Path.of("/proc/self/mountinfo"), ISO_8859_1).stream()
         .filter(line -> line.split(" ", 6)[4].equals(escaped))
@@ -89,8 +96,8 @@ final class DataCopy {
 
   private void createParent() throws IOException {
     if (!PathStamp.exists(cluster.parentDirectory())) {
-      Files.createDirectory(cluster.parentDirectory());
-      cluster.giveToOwner(cluster.parentDirectory(), "rwxr-xr-x");
+      List<String> command = List.of("mkdir", "-m755", cluster.parentDirectory().toString());
+      ProgramErrors.outputOf("mkdir", cluster.asOwner(command).run(DataRewind.UNLIMITED));
     }
   }
 

@@ -164,10 +164,7 @@ final class DataRewind {
             "--source-server=" + ConnectionStrings.source(cluster.instance(), source.address()));
     // A setting that cannot be stored must fail the rewind while the data is intact.
     new ManagedSettings(cluster).follow(source.address(), self);
-    cluster.write(
-        cluster.rewindMarker(),
-        "The data is unusable, because pg_rewind has not finished.\n",
-        PostgresqlCluster.PUBLIC_MODE);
+    cluster.createRewindMarker();
     List<String> lines = new ArrayList<>();
     try {
       if (!rewind.withErrorsInOutput().forEachLine(lines::add).run(UNLIMITED).succeeded()) {

@@ -14,7 +14,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
+import java.nio.file.SecureDirectoryStream;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -69,6 +69,11 @@ record PostgresqlCluster(
     }
     if (owner.get("uid").equals(0)) {
       throw new IOException("cluster " + instance + " belongs to root, which PostgreSQL refuses");
+    }
+    // Otherwise the configuration's owner could choose as whom the programs run.
+    Object configOwner = Files.getAttribute(instance.configFile(), "unix:uid");
+    if (!configOwner.equals(0) && !configOwner.equals(owner.get("uid"))) {
+      throw new IOException(data + " and " + instance.configFile() + " have different owners");
     }
     return Optional.of(
         new PostgresqlCluster(
@@ -196,22 +201,30 @@ record PostgresqlCluster(
    * owner can write to these directories, so no symbolic link is followed.
    */
   void write(Path file, String content, String mode) throws IOException {
+    Path parent = Objects.requireNonNull(file.getParent());
     Path temporary = DurableFile.temporaryPath(file);
-    Files.deleteIfExists(temporary);
-    try (FileChannel channel =
-        FileChannel.open(
-            temporary,
-            Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(PRIVATE_MODE)))) {
-      ByteBuffer bytes = ISO_8859_1.encode(content);
-      while (bytes.hasRemaining()) {
-        channel.write(bytes);
+    Path temporaryName = parent.relativize(temporary);
+    try (SecureDirectoryStream<Path> directory = OwnerDirectories.open(this, parent)) {
+      if (Files.exists(temporary, NOFOLLOW_LINKS)) {
+        directory.deleteFile(temporaryName);
       }
-      giveToOwner(temporary, mode);
-      channel.force(true);
+      try (FileChannel channel =
+          (FileChannel)
+              directory.newByteChannel(
+                  temporaryName,
+                  Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
+                  PosixFilePermissions.asFileAttribute(
+                      PosixFilePermissions.fromString(PRIVATE_MODE)))) {
+        ByteBuffer bytes = ISO_8859_1.encode(content);
+        while (bytes.hasRemaining()) {
+          channel.write(bytes);
+        }
+        giveToOwner(temporary, mode);
+        channel.force(true);
+      }
+      directory.move(temporaryName, directory, parent.relativize(file));
     }
-    Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
-    sync(Objects.requireNonNull(file.getParent()));
+    sync(parent);
   }
 
   /** The counterpart of {@link #write}; empty if the file does not exist. */
@@ -221,6 +234,11 @@ record PostgresqlCluster(
     } catch (NoSuchFileException _) {
       return Optional.empty();
     }
+  }
+
+  /** False if the path does not exist. */
+  boolean owns(Path path) throws IOException {
+    return PathStamp.exists(path) && Files.getAttribute(path, "unix:uid").equals(userId);
   }
 
   void giveToOwner(Path path, String mode) throws IOException {
@@ -234,6 +252,16 @@ record PostgresqlCluster(
     if (!PathStamp.exists(standbySignal())) {
       write(standbySignal(), "", PRIVATE_MODE);
     }
+  }
+
+  /** It belongs to root, because the directory around the data may do so too. */
+  void createRewindMarker() throws IOException {
+    Files.writeString(
+        rewindMarker(),
+        "The data is unusable, because pg_rewind has not finished.\n",
+        StandardOpenOption.CREATE_NEW,
+        StandardOpenOption.SYNC);
+    sync(parentDirectory());
   }
 
   void removeRewindMarker() throws IOException {
