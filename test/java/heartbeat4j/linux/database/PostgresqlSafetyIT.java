@@ -161,4 +161,14 @@ class PostgresqlSafetyIT {
     bob.forgetPositions();
     bob.follow(alice);
   }
+
+  @Test
+  void ownAddressInAlterSystemIsAnObstacle() throws IOException {
+    alice.sql("ALTER SYSTEM SET listen_addresses = '*'");
+    assertEquals(List.of(), alice.setup.facts().obstacles());
+
+    alice.sql("ALTER SYSTEM SET listen_addresses = 'localhost, 127.0.82.1'");
+
+    assertTrue(alice.setup.facts().obstacles().toString().contains("listen_addresses"));
+  }
 }

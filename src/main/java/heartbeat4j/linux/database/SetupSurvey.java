@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Collects the {@link PostgresqlSetup.Facts} of a cluster, without changing anything. */
@@ -23,6 +24,9 @@ final class SetupSurvey {
         OR NOT (current_setting('wal_log_hints')::bool OR current_setting('data_checksums')::bool)
       """
           .formatted(ReplicationDefaults.SENDERS_MIN);
+
+  private static final Pattern WILDCARD =
+      Pattern.compile("(^|,)\\s*(\\*|0\\.0\\.0\\.0|::)\\s*(,|$)");
 
   private final PostgresqlCluster cluster;
   private final PostgresqlConfig config;
@@ -145,6 +149,16 @@ final class SetupSurvey {
           .filter(it -> config.isOff(name) || it.value().matches("(?i)local|remote_write"))
           .ifPresent(it -> obstacles.add(name + " is " + it.value() + " in " + it.file()));
     }
+    config
+        .find("listen_addresses")
+        .filter(it -> it.file().endsWith(PostgresqlConfig.AUTO_FILE))
+        .filter(it -> !ReplicationDefaults.isOnlyLoopback(it.value()))
+        .filter(it -> !WILDCARD.matcher(it.value()).find())
+        .ifPresent(
+            _ ->
+                obstacles.add(
+                    "ALTER SYSTEM has set listen_addresses to this host's addresses, which a copy"
+                        + " would inherit; set it to '*'"));
     if (cluster.instance().usesSystemd() && cluster.instance().name().contains("-")) {
       obstacles.add("Debian's systemd unit cannot start a cluster with a dash in its name");
     }
