@@ -203,6 +203,17 @@ class PostgresqlFormatsTest {
   }
 
   @Test
+  void releaseThatMaySkipTheWaitForItsReplicaIsAnObstacle() {
+    for (String release : List.of("15.12 (Debian 15.12-0+deb12u2)", "16.8", "17.4")) {
+      assertTrue(SetupSurvey.findOutdatedRelease("postgres (PostgreSQL) " + release).isPresent());
+    }
+    for (String release : List.of("15.13", "16.9", "17.10", "18.0", "19beta1")) {
+      assertEquals(
+          Optional.empty(), SetupSurvey.findOutdatedRelease("postgres (PostgreSQL) " + release));
+    }
+  }
+
+  @Test
   void missingInstallationHasNoData() throws IOException {
     try (DatabaseDriver driver = DatabaseDrivers.open("postgresql", "999/main")) {
       DatabaseState state =

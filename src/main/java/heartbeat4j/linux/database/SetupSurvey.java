@@ -8,7 +8,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -27,6 +29,12 @@ final class SetupSurvey {
 
   private static final Pattern WILDCARD =
       Pattern.compile("(^|,)\\s*(\\*|0\\.0\\.0\\.0|::)\\s*(,|$)");
+
+  private static final Pattern RELEASE =
+      Pattern.compile("\\(PostgreSQL\\) ([0-9]+)\\.([0-9]{1,4})");
+
+  /** In earlier releases, commits do not wait until the checkpointer has read the settings. */
+  private static final Map<String, Integer> MINOR_VERSIONS_MIN = Map.of("15", 13, "16", 9, "17", 5);
 
   private final PostgresqlCluster cluster;
   private final PostgresqlConfig config;
@@ -136,6 +144,9 @@ final class SetupSurvey {
 
   private List<String> findObstacles() throws IOException {
     List<String> obstacles = new ArrayList<>();
+    String version =
+        ProgramErrors.outputOf("postgres", cluster.program("postgres", "-V").run(TIMEOUT));
+    findOutdatedRelease(version).ifPresent(obstacles::add);
     DataCopy.findObstacle(cluster).ifPresent(obstacles::add);
     if (hasTablespaces()) {
       obstacles.add("the cluster has tablespaces, which cannot be copied");
@@ -163,6 +174,21 @@ final class SetupSurvey {
       obstacles.add("Debian's systemd unit cannot start a cluster with a dash in its name");
     }
     return obstacles;
+  }
+
+  /** Examines the output of {@code postgres -V}. */
+  static Optional<String> findOutdatedRelease(String version) {
+    Matcher release = RELEASE.matcher(version);
+    if (!release.find()) {
+      return Optional.empty();
+    }
+    int minorMin = MINOR_VERSIONS_MIN.getOrDefault(release.group(1), 0);
+    return Integer.parseInt(release.group(2)) >= minorMin
+        ? Optional.empty()
+        : Optional.of(
+            ("PostgreSQL %1$s.%2$s can acknowledge a commit without its replica just after a start;"
+                    + " install %1$s.%3$d or newer")
+                .formatted(release.group(1), release.group(2), minorMin));
   }
 
   private boolean hasTablespaces() throws IOException {
