@@ -17,8 +17,8 @@ import heartbeat4j.sim.checks.Exemptions;
 import heartbeat4j.sim.checks.RecoveryCheck;
 import heartbeat4j.sim.checks.Verifier;
 import heartbeat4j.sim.checks.Violation;
-import heartbeat4j.sim.database.DatabaseGroup;
 import heartbeat4j.sim.database.OutsideGuarantee;
+import heartbeat4j.sim.database.ReplicatedGroup;
 import heartbeat4j.sim.faults.AbsentNodes;
 import heartbeat4j.sim.faults.AdminChaos;
 import heartbeat4j.sim.faults.Chaos;
@@ -307,7 +307,7 @@ public final class Simulation {
       boolean tied = !usesHeartbeat3Protocol() && separate.nextInt(12) == 0;
       List<Group> lines = new ArrayList<>(new Haresources(random, clusterSetup).draw(tied));
       if (spec.has(RunFeature.DATABASE)) {
-        lines.add(DatabaseGroup.line(lines.get(separate.nextInt(lines.size())).preferredNode()));
+        lines.add(ReplicatedGroup.line(lines.get(separate.nextInt(lines.size())).preferredNode()));
       }
       return List.copyOf(lines);
     }

@@ -152,7 +152,8 @@ public enum Exemption {
   REPLACED_DIRECTORY(
       "A named node whose data directory has been emptied or replaced lacks commits"),
   RECORD_OF_REMOVED_MEMBERS(
-      "The removed members still hold the former record, so they must never run the database again."),
+      "The removed members still hold the former record, so they must never run the database"
+          + " again."),
   RECENT_DIRECTORY("An older directory is recognised only if its log ends before the floor."),
 
   // ---- Heartbeat 3 in a mixed pair ----

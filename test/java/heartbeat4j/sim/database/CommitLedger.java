@@ -126,7 +126,7 @@ final class CommitLedger {
   private void requireEveryCommitOn(NodeName node) {
     require(
         hasEveryCommit(node) || database.excuse(Exemption.REPLACED_DIRECTORY, isSubstituted(node)),
-        "version %d of the record names %s at %s s, which has %s and lacks the acknowledged commit %s",
+        "version %d of the record names %s at %s s, which has %s and lacks the commit %s",
         record.version(),
         node,
         now(),

@@ -33,7 +33,7 @@ public final class DatabaseDaemon implements DaemonHost {
 
   private record Job(long request, Consumer<ScriptResult> whenDone) {}
 
-  private final DatabaseGroup group;
+  private final ReplicatedGroup group;
   private final Machine machine;
   private final Engine engine;
   private final BiConsumer<Duration, Runnable> eventLoop;
@@ -45,7 +45,7 @@ public final class DatabaseDaemon implements DaemonHost {
 
   /** The event loop runs a task after a delay, unless the daemon has ended. */
   public DatabaseDaemon(
-      DatabaseGroup group,
+      ReplicatedGroup group,
       Machine machine,
       Engine engine,
       BiConsumer<Duration, Runnable> eventLoop) {
@@ -63,7 +63,7 @@ public final class DatabaseDaemon implements DaemonHost {
   /** Follows the engine's state; called after each of its events. */
   public void observe(boolean shuttingDown) {
     boolean suspended =
-        shuttingDown || !engine.isEnabledAndManaged(DatabaseGroup.NAME, DatabaseGroup.RESOURCE);
+        shuttingDown || !engine.isEnabledAndManaged(ReplicatedGroup.NAME, ReplicatedGroup.RESOURCE);
     boolean reloaded = !machine.loadedFile().equals(file);
     if (reloaded || suspended != member.settings().suspended()) {
       file = machine.loadedFile();
@@ -149,7 +149,7 @@ public final class DatabaseDaemon implements DaemonHost {
     eligibility = Optional.of(new ReplicationAction.ReportEligibility(eligible, reason));
     if (member.settings().keepsData()) {
       schedule(
-          0, () -> engine.onCheckFinished(now(), DatabaseGroup.CHECK.name(), eligible, reason));
+          0, () -> engine.onCheckFinished(now(), ReplicatedGroup.CHECK.name(), eligible, reason));
     }
   }
 

@@ -41,15 +41,15 @@ class DatabaseFailureTest {
           Faults.NONE,
           EditedCluster.TIMING,
           ClusterSetup.heartbeat4jOnly(Failback.OFF, 3, 1),
-          List.of(DatabaseGroup.line(NodeName.of("alice"))),
+          List.of(ReplicatedGroup.line(NodeName.of("alice"))),
           Sabotage.NONE,
           Method.SHA1,
           World.NO_TRANSCRIPT);
   private final Machine alice = world.machines().get(0);
   private final Machine bob = world.machines().get(1);
   private final Machine carol = world.machines().get(2);
-  private final DatabaseGroup group =
-      DatabaseGroup.install(
+  private final ReplicatedGroup group =
+      ReplicatedGroup.install(
           world,
           new Random(2),
           new SimulatedDatabase.Options(true, EditedCluster.TIMING.deadtime(), true));
@@ -62,7 +62,7 @@ class DatabaseFailureTest {
         .checks()
         .monitor(
             List.of(
-                new Monitor(DatabaseGroup.NAME, Optional.empty(), interval, interval, 2, 1, 2)));
+                new Monitor(ReplicatedGroup.NAME, Optional.empty(), interval, interval, 2, 1, 2)));
     world.machines().forEach(Machine::start);
     requireProtectedOn(alice);
   }
@@ -268,7 +268,7 @@ class DatabaseFailureTest {
 
   private void requireRepairByCopy(Machine replica, Machine primary) {
     assertEquals(
-        List.of(DatabaseGroup.NAME.text()), Verdicts.subjectsOf(carol, "replica_needs_copy"));
+        List.of(ReplicatedGroup.NAME.text()), Verdicts.subjectsOf(carol, "replica_needs_copy"));
     database
         .member(replica.name())
         .orElseThrow()

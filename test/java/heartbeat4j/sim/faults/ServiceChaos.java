@@ -6,7 +6,7 @@ import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.sim.RunFeature;
 import heartbeat4j.sim.RunSpec;
 import heartbeat4j.sim.checks.Verifier;
-import heartbeat4j.sim.database.DatabaseGroup;
+import heartbeat4j.sim.database.ReplicatedGroup;
 import heartbeat4j.sim.sabotage.Sabotage;
 import heartbeat4j.sim.world.Machine;
 import heartbeat4j.sim.world.ResourceSlot;
@@ -153,7 +153,7 @@ public final class ServiceChaos {
   private static boolean hasFailedCheck(Machine machine) {
     return machine.status().stream()
         .flatMap(status -> status.checks().stream())
-        .filter(check -> !check.check().name().equals(DatabaseGroup.CHECK.name()))
+        .filter(check -> !check.check().name().equals(ReplicatedGroup.CHECK.name()))
         .anyMatch(check -> check.good().equals(Optional.of(false)));
   }
 

@@ -8,8 +8,8 @@ import heartbeat4j.sim.RunFeature;
 import heartbeat4j.sim.RunSpec;
 import heartbeat4j.sim.checks.Verifier;
 import heartbeat4j.sim.checks.Violation;
-import heartbeat4j.sim.database.DatabaseGroup;
 import heartbeat4j.sim.database.OutsideGuarantee;
+import heartbeat4j.sim.database.ReplicatedGroup;
 import heartbeat4j.sim.faults.Chaos;
 import heartbeat4j.sim.faults.Cuts;
 import heartbeat4j.sim.faults.FenceCommandChaos;
@@ -97,7 +97,7 @@ final class MemberSimulation {
 
   private List<Group> lines() {
     return hasDatabase
-        ? Stream.concat(LINES.stream(), Stream.of(DatabaseGroup.line(NAMES.getFirst()))).toList()
+        ? Stream.concat(LINES.stream(), Stream.of(ReplicatedGroup.line(NAMES.getFirst()))).toList()
         : LINES;
   }
 
@@ -440,8 +440,8 @@ final class MemberSimulation {
     for (Machine machine : cluster.machines(target())) {
       // These clusters have no monitor that would restart a crashed server.
       if (hasDatabase
-          && machine.scripts().runsAny(DatabaseGroup.NAME)
-          && machine.scripts().hasCrashedSince(DatabaseGroup.NAME, 0)) {
+          && machine.scripts().runsAny(ReplicatedGroup.NAME)
+          && machine.scripts().hasCrashedSince(ReplicatedGroup.NAME, 0)) {
         world.trace(machine.name(), "IS REBOOTED by the operator");
         machine.powerCut();
       }

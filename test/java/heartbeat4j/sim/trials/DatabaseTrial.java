@@ -3,9 +3,9 @@ package heartbeat4j.sim.trials;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.step.Event;
 import heartbeat4j.sim.database.DatabaseChaos;
-import heartbeat4j.sim.database.DatabaseGroup;
 import heartbeat4j.sim.database.DatabaseLiveness;
 import heartbeat4j.sim.database.DatabaseOperator;
+import heartbeat4j.sim.database.ReplicatedGroup;
 import heartbeat4j.sim.database.SimulatedDatabase;
 import heartbeat4j.sim.faults.Chaos;
 import heartbeat4j.sim.world.Machine;
@@ -35,7 +35,7 @@ public final class DatabaseTrial {
     this.random = new Random(seed * 0x9E3779B97F4A7C15L + 102);
     var options = SimulatedDatabase.Options.draw(random, world.timing().deadtime());
     world.trace("database", options.toString());
-    this.database = DatabaseGroup.install(world, random, options).database();
+    this.database = ReplicatedGroup.install(world, random, options).database();
     this.faults = new DatabaseChaos(database, random, this::reboot);
   }
 
@@ -87,7 +87,7 @@ public final class DatabaseTrial {
     world.recordManualMove();
     world
         .machine(to)
-        .submitCommand(new Event.OperatorCommand.Move(DatabaseGroup.NAME, to, Duration.ZERO, ""));
+        .submitCommand(new Event.OperatorCommand.Move(ReplicatedGroup.NAME, to, Duration.ZERO, ""));
   }
 
   private DatabaseLiveness liveness(long bound) {

@@ -4,7 +4,7 @@ import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.resource.Resource;
-import heartbeat4j.sim.database.DatabaseGroup;
+import heartbeat4j.sim.database.ReplicatedGroup;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -68,8 +68,8 @@ public final class Haresources {
 
   /** The line of a database is not edited, because its address and its checks are fixed. */
   private static List<Group> keepingDatabase(List<Group> file, UnaryOperator<List<Group>> edit) {
-    List<Group> others = file.stream().filter(it -> !DatabaseGroup.isIn(it)).toList();
-    return Stream.concat(edit.apply(others).stream(), file.stream().filter(DatabaseGroup::isIn))
+    List<Group> others = file.stream().filter(it -> !ReplicatedGroup.isIn(it)).toList();
+    return Stream.concat(edit.apply(others).stream(), file.stream().filter(ReplicatedGroup::isIn))
         .toList();
   }
 

@@ -12,7 +12,7 @@ import heartbeat4j.protocol.model.resource.Verb;
 import heartbeat4j.protocol.model.step.Action;
 import heartbeat4j.protocol.resources.GroupRunner;
 import heartbeat4j.protocol.resources.address.AddressMachine;
-import heartbeat4j.sim.database.DatabaseGroup;
+import heartbeat4j.sim.database.ReplicatedGroup;
 import heartbeat4j.sim.database.SimulatedServer;
 import heartbeat4j.sim.sabotage.Sabotage;
 import java.util.EnumMap;
@@ -630,7 +630,7 @@ public final class SimulatedScripts {
   // ---- the database, which runs while its server does so as a primary ----
 
   private static boolean isDatabase(ResourceSlot slot) {
-    return slot.resource().equals(DatabaseGroup.RESOURCE);
+    return slot.resource().equals(ReplicatedGroup.RESOURCE);
   }
 
   private SimulatedServer server() {

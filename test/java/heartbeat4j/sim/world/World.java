@@ -26,7 +26,7 @@ import heartbeat4j.protocol.wire.auth.Key;
 import heartbeat4j.protocol.wire.auth.Keyring;
 import heartbeat4j.protocol.wire.auth.Method;
 import heartbeat4j.sim.checks.Verifier;
-import heartbeat4j.sim.database.DatabaseGroup;
+import heartbeat4j.sim.database.ReplicatedGroup;
 import heartbeat4j.sim.sabotage.Forger;
 import heartbeat4j.sim.sabotage.Sabotage;
 import java.nio.charset.StandardCharsets;
@@ -103,7 +103,7 @@ public final class World {
   private long packets;
   private Optional<Random> versions = Optional.empty();
   private final GroupMoves[] moves;
-  private Optional<DatabaseGroup> database = Optional.empty();
+  private Optional<ReplicatedGroup> database = Optional.empty();
   private Optional<Row> row = Optional.empty();
 
   public World(
@@ -196,17 +196,17 @@ public final class World {
   }
 
   /** Called before any daemon starts. */
-  public void setDatabase(DatabaseGroup group) {
+  public void setDatabase(ReplicatedGroup group) {
     database = Optional.of(group);
   }
 
-  public Optional<DatabaseGroup> database() {
+  public Optional<ReplicatedGroup> database() {
     return database;
   }
 
   /** The database, if it is a resource of this line. */
-  public Optional<DatabaseGroup> databaseOf(Group line) {
-    return database.filter(_ -> DatabaseGroup.isIn(line));
+  public Optional<ReplicatedGroup> databaseOf(Group line) {
+    return database.filter(_ -> ReplicatedGroup.isIn(line));
   }
 
   /** For the machines that have the keys of the whole cluster. */

@@ -21,7 +21,7 @@ import java.util.Random;
 import java.util.stream.Stream;
 
 /** A {@link SimulatedDatabase} as the resource of a group in a cluster of complete nodes. */
-public final class DatabaseGroup implements Surroundings {
+public final class ReplicatedGroup implements Surroundings {
   public static final Resource RESOURCE = Resource.parse(SimulatedDatabase.RESOURCE);
   private static final String ADDRESS = "192.0.2.50";
   public static final GroupName NAME = new GroupName(ADDRESS);
@@ -39,7 +39,7 @@ public final class DatabaseGroup implements Surroundings {
   private final World world;
   private final SimulatedDatabase database;
 
-  private DatabaseGroup(World world, Random random, SimulatedDatabase.Options options) {
+  private ReplicatedGroup(World world, Random random, SimulatedDatabase.Options options) {
     this.world = world;
     this.database =
         new SimulatedDatabase(
@@ -47,9 +47,9 @@ public final class DatabaseGroup implements Surroundings {
   }
 
   /** Sets the database up before any daemon starts; haresources must have its {@link #line}. */
-  public static DatabaseGroup install(
+  public static ReplicatedGroup install(
       World world, Random random, SimulatedDatabase.Options options) {
-    DatabaseGroup group = new DatabaseGroup(world, random, options);
+    ReplicatedGroup group = new ReplicatedGroup(world, random, options);
     Machine primary = world.machine(world.group(NAME).preferredNode());
     ReplicationSettings settings = group.settingsOf(primary, primary.file(), false);
     group.database.initialize(settings.members(), settings.dataNodes(), primary.name());
