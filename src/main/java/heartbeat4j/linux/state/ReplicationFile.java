@@ -7,6 +7,7 @@ import heartbeat4j.protocol.replication.model.StoredCopy;
 import heartbeat4j.protocol.replication.wire.ReplicationCodec;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -52,6 +53,7 @@ public final class ReplicationFile {
     String text;
     try (InputStream stream = Files.newInputStream(path)) {
       text = new String(stream.readNBytes(BYTES_MAX), ISO_8859_1);
+      syncDirectory();
     } catch (NoSuchFileException _) {
       return Optional.empty();
     }
@@ -64,6 +66,16 @@ public final class ReplicationFile {
               .formatted(path, aside.getFileName()));
     }
     return copy;
+  }
+
+  /**
+   * The caller answers with the copy as if it were durable, but its writer may have died just after
+   * the rename. The contents were flushed before that.
+   */
+  private void syncDirectory() throws IOException {
+    try (FileChannel directory = FileChannel.open(path.resolveSibling("."))) {
+      directory.force(true);
+    }
   }
 
   private static Optional<StoredCopy> parse(String text) {
