@@ -126,6 +126,19 @@ class PostgresqlSafetyIT {
   }
 
   @Test
+  void newDriverFindsPrimaryThatRefusesItsSession() throws IOException {
+    alice.done(new Stop());
+    Files.writeString(
+        alice.instance.configDirectory().resolve("pg_hba.conf"), "local all all reject");
+    alice.done(new Start());
+
+    try (DatabaseDriver driver = new PostgresqlDriver(alice.instance)) {
+      assertTrue(driver.inspect(alice.members).isRunningAsPrimary());
+      assertThrows(IOException.class, () -> driver.inspect(alice.members));
+    }
+  }
+
+  @Test
   void ownerGetsNoFileInDirectoryOfRoot() throws IOException {
     Path foreign = Files.createDirectory(directory.resolve("root"));
     Path settings = new ManagedSettings(bob.cluster()).directory();

@@ -17,6 +17,9 @@ final class ServerInspector {
   private Optional<PostgresqlCluster> cachedCluster = Optional.empty();
   private Optional<StoppedData> cachedData = Optional.empty();
 
+  /** Set by the first inspection that succeeds; never cleared. */
+  private boolean hasResult;
+
   /** The end of a stopped server's log, valid while the stamps are; empty for damaged data. */
   private record StoppedData(List<PathStamp> stamps, Optional<LogPosition> end) {}
 
@@ -27,6 +30,12 @@ final class ServerInspector {
   }
 
   synchronized DatabaseState inspect(DatabaseDriver.Cluster members) throws IOException {
+    DatabaseState state = determineState(members);
+    hasResult = true;
+    return state;
+  }
+
+  private DatabaseState determineState(DatabaseDriver.Cluster members) throws IOException {
     if (cachedCluster.isEmpty() || !PathStamp.areCurrent(cachedCluster.get().config().stamps())) {
       cachedCluster = PostgresqlCluster.load(instance);
     }
@@ -55,7 +64,7 @@ final class ServerInspector {
       // The open session would still answer, but no client can connect.
       reading = new ServerMonitor.Reading.Unanswered(Activity.UNRESPONSIVE);
     } else if (postmaster.ready()) {
-      reading = monitor.read(cluster, postmaster);
+      reading = read(cluster, postmaster);
     } else {
       reading = new ServerMonitor.Reading.Unanswered(Activity.BUSY);
     }
@@ -72,6 +81,22 @@ final class ServerInspector {
             : describeAnswer(cluster, answer, address(members, postmaster.port()), members);
       }
     };
+  }
+
+  /**
+   * A server that refuses the session fails the inspection, except for the first one. A new daemon
+   * thereby learns that a primary runs, and does not stop it for the lack of any result.
+   */
+  private ServerMonitor.Reading read(PostgresqlCluster cluster, Postmaster postmaster)
+      throws IOException {
+    try {
+      return monitor.read(cluster, postmaster);
+    } catch (IOException e) {
+      if (hasResult) {
+        throw e;
+      }
+      return new ServerMonitor.Reading.Unanswered(Activity.BUSY);
+    }
   }
 
   private DatabaseState describeAnswer(
