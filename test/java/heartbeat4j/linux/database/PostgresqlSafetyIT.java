@@ -162,6 +162,19 @@ class PostgresqlSafetyIT {
   }
 
   @Test
+  void linkInTheConfigurationNeitherRevealsNorReplacesFileOfRoot() throws IOException {
+    Path secret = Files.writeString(directory.resolve("secret"), "of root\n");
+    shell("chmod 600 " + secret);
+    Files.createSymbolicLink(bob.instance.configDirectory().resolve("conf.d/link.conf"), secret);
+
+    assertThrows(IOException.class, () -> bob.setup.readConfigFile("conf.d/link.conf"));
+    bob.setup.writeConfigFile("conf.d/link.conf", "# copied\n", "rw-------");
+
+    assertEquals("of root\n", Files.readString(secret));
+    assertEquals("# copied\n", bob.setup.readConfigFile("conf.d/link.conf"));
+  }
+
+  @Test
   void dataInDirectoryOfRootIsCopiedAndRewound() throws IOException {
     shell("mkdir -p %1$s/mount/data && chown postgres: %1$s/mount/data".formatted(directory));
     bob.configure("data_directory = '%s/mount/data'\n".formatted(directory));

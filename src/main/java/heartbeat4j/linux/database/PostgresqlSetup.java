@@ -132,6 +132,21 @@ public final class PostgresqlSetup {
   }
 
   /**
+   * Returns a file of the configuration directory, with one character for each byte. It is read as
+   * the server's user, who could otherwise link it to a secret of root.
+   */
+  public String readConfigFile(String name) throws IOException {
+    List<String> command = List.of("cat", instance.configDirectory().resolve(name).toString());
+    return ProgramErrors.outputOf(
+        "cat", PostgresqlCluster.require(instance).asOwner(command).run(TIMEOUT));
+  }
+
+  /** Replaces such a file, or a symbolic link in its place, and gives it to the server's user. */
+  public void writeConfigFile(String name, String text, String mode) throws IOException {
+    PostgresqlCluster.require(instance).write(instance.configDirectory().resolve(name), text, mode);
+  }
+
+  /**
    * Writes the settings, the access rules and the password file, and disables the start at boot. A
    * running server reloads its configuration, but is not restarted.
    *

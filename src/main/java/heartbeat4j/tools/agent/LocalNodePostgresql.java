@@ -68,7 +68,7 @@ public final class LocalNodePostgresql implements NodePostgresql, Closeable {
         System.getProperty("os.arch"),
         facts.data() != DatabaseState.Data.NONE && hasUserData(facts.dataDirectory()),
         clusterOf(database).host(),
-        facts.configured() ? readSettings(configDirectory(database)) : Map.of(),
+        facts.configured() ? readSettings(database) : Map.of(),
         upstream);
   }
 
@@ -139,7 +139,8 @@ public final class LocalNodePostgresql implements NodePostgresql, Closeable {
     return Stream.ofNullable(directory.listFiles()).flatMap(Stream::of);
   }
 
-  private static Map<String, NodeFile> readSettings(Path directory) {
+  private static Map<String, NodeFile> readSettings(String database) {
+    Path directory = configDirectory(database);
     List<String> names =
         new ArrayList<>(List.of("postgresql.conf", "pg_hba.conf", "pg_ident.conf"));
     childrenOf(directory.resolve("conf.d").toFile())
@@ -148,7 +149,13 @@ public final class LocalNodePostgresql implements NodePostgresql, Closeable {
         .forEach(it -> names.add("conf.d/" + it));
     FileStore store = new FileStore(directory);
     Map<String, NodeFile> files = new TreeMap<>();
-    names.forEach(it -> files.put(it, store.read(it)));
+    for (String name : names) {
+      NodeFile file = store.read(name);
+      if (file.exists() && !file.text().equals(perform(database, it -> it.readConfigFile(name)))) {
+        throw new NodeException(directory.resolve(name) + " is being changed, or exceeds 1 MB");
+      }
+      files.put(name, file);
+    }
     return files;
   }
 
@@ -173,7 +180,14 @@ public final class LocalNodePostgresql implements NodePostgresql, Closeable {
 
   @Override
   public void writeSettings(String database, Map<String, NodeFile> files) {
-    new FileStore(configDirectory(database)).replace(files);
+    perform(
+        database,
+        setup -> {
+          for (Map.Entry<String, NodeFile> file : files.entrySet()) {
+            setup.writeConfigFile(file.getKey(), file.getValue().text(), file.getValue().mode());
+          }
+          return setup;
+        });
   }
 
   @Override
