@@ -55,6 +55,7 @@ class SimulationTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
+        "database",
         "earlier-releases",
         "heartbeat3-peer",
         "heartbeat3-protocol",
