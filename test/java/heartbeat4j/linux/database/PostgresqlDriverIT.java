@@ -28,6 +28,7 @@ import heartbeat4j.protocol.replication.model.DriverOperation.Stop;
 import heartbeat4j.protocol.replication.model.LogPosition;
 import heartbeat4j.protocol.replication.model.Requirement;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -139,6 +140,61 @@ class PostgresqlDriverIT {
     alice.follow(bob);
 
     assertEquals(2, alice.inspect().secured().timeline());
+  }
+
+  /** The rules recognise this stall by the timeline and the secured position. */
+  @Test
+  void replicaThatAwaitsTheRestOfARecordFromAPromotedUpstreamNeedsARestart() throws IOException {
+    alice.configure("autovacuum = off\n");
+    bob.copyAndFollow(alice);
+    // Its periodic record would flush the last page too.
+    String writer = "SELECT pid FROM pg_stat_activity WHERE backend_type = 'background writer'";
+    Libc.signal(Long.parseLong(alice.sql(writer)), SIGSTOP);
+    long segmentEnd = (alice.inspect().secured().offset() / (1 << 20) + 2) << 20;
+    long bytes = segmentEnd - alice.inspect().secured().offset();
+    // With the page headers, the record ends on the first page of a segment that bob never gets.
+    String unfinished =
+        "SELECT pg_logical_emit_message(true, '', repeat('x', %d)), pg_sleep(600)".formatted(bytes);
+    Process client = alice.client("psql", "-Xc", unfinished).withoutOutput().start();
+    try {
+      bob.await(it -> it.logEnd().offset() == segmentEnd);
+      alice.crash();
+    } finally {
+      HelperProcess.kill(client);
+    }
+    alice.done(new Follow("127.0.82.1:1"));
+    alice.await(Activity.READY);
+    alice.promote();
+    bob.await(_ -> logHas(bob, "is ahead of the WAL flush position"));
+    assertEquals(1, bob.inspect().secured().timeline());
+
+    bob.done(new Stop());
+    bob.follow(alice);
+
+    assertEquals(2, bob.inspect().secured().timeline());
+  }
+
+  private static boolean logHas(PostgresqlNode node, String text) {
+    try {
+      return node.log().contains(text);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @Test
+  void serverWhoseDirectoryIsEmptiedIsStillFoundAndStopped() throws IOException {
+    alice.await(Activity.READY);
+    ClusterProcesses.Entry postmaster = Postmaster.find(alice.cluster()).orElseThrow().process();
+
+    shell("rm -r " + alice.data + "/*");
+
+    DatabaseState state = alice.inspect();
+    assertEquals(Data.NONE, state.data());
+    assertTrue(state.isRunning());
+    alice.done(new Stop());
+    assertFalse(postmaster.isAlive());
+    assertEquals(List.of(), ClusterProcesses.ofServer(alice.cluster()));
   }
 
   @Test

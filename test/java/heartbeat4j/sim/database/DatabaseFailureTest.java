@@ -83,6 +83,31 @@ class DatabaseFailureTest {
   }
 
   @Test
+  void replicaThatDoesNotReachTheNewTimelineIsRestarted() {
+    database.pauseClientsUntil(world.now() + 5 * SECOND);
+    run(3);
+    alice.powerCut();
+    run(8);
+
+    server(alice).awaitRestOfRecord();
+    alice.start();
+
+    requireProtectedOn(bob);
+  }
+
+  @Test
+  void replicaWhoseDirectoryIsEmptiedIsStopped() {
+    server(bob).blockPortUntil(world.now() + 10 * SECOND);
+    run(9);
+
+    server(bob).emptyDirectory();
+    run(5);
+
+    assertFalse(server(bob).isRunning());
+    requireRepairByCopy(bob, alice);
+  }
+
+  @Test
   void crashedServerRestartsInPlaceAndKeepsItsReplica() {
     long version = database.record().version();
 

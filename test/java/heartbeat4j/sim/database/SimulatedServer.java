@@ -70,6 +70,9 @@ public final class SimulatedServer {
   private long checkpointerPausedUntil;
   private long portBlockedUntil;
 
+  /** While the server runs in this incarnation, it cannot stream. */
+  private long stalledIncarnation = -1;
+
   SimulatedServer(SimulatedDatabase database, NodeName name) {
     this.database = database;
     this.name = name;
@@ -407,7 +410,10 @@ public final class SimulatedServer {
       List.copyOf(senders.values()).forEach(WalStream::tickSender);
     }
     receiver.ifPresent(WalStream::tickReceiver);
-    if (receiver.isEmpty() && phase == Phase.READY && directory.data == Data.REPLICA) {
+    if (receiver.isEmpty()
+        && phase == Phase.READY
+        && directory.data == Data.REPLICA
+        && incarnation != stalledIncarnation) {
       database.findPrimary(this, directory.upstream).ifPresent(this::connect);
     }
   }
@@ -489,6 +495,16 @@ public final class SimulatedServer {
 
   void pauseCheckpointerUntil(long time) {
     checkpointerPausedUntil = time;
+  }
+
+  /** Until its next stop, it waits for the rest of a record that no primary has. */
+  void awaitRestOfRecord() {
+    stalledIncarnation = incarnation;
+  }
+
+  /** Its files are deleted, but its processes continue. */
+  void emptyDirectory() {
+    directory = DataDirectory.empty();
   }
 
   /** A firewall drops its replication traffic until that time. */

@@ -31,6 +31,7 @@ final class ReplicaKeeper {
 
   private final ReplicationContext context;
   private final LocalServer server;
+  private final ReplayWatch replay = new ReplayWatch();
   private Optional<LocalServer.Call> call = Optional.empty();
   private Optional<DataReplacement> rewind = Optional.empty();
   private String address = "";
@@ -73,16 +74,23 @@ final class ReplicaKeeper {
   private void decide(Moment now, ServerInspection observed, ReplicationRecord record) {
     DatabaseState state = observed.state();
     NodeName self = context.self();
-    if (state.isRunningAsPrimary() && !observed.isForeignTo(record)) {
+    // A server that has lost its data continues with its open files, in a role that is unknown.
+    if (state.isRunning() && state.data() != Data.REPLICA && !observed.isForeignTo(record)) {
       if (context.isDue(now, resumeAt)) {
+        String role = state.data() == Data.PRIMARY ? "primary" : "server";
         String reason = observed.findObjection(self, record).orElse("");
-        context.log(Notice.Level.WARN, "stopping the local primary", reason);
+        context.log(Notice.Level.WARN, "stopping the local " + role, reason);
         run(new DriverOperation.Stop());
       }
     } else if (record.primary().equals(self)
         || address.isEmpty()
         || observed.findDefect(self, record).isPresent()) {
       reset();
+    } else if (replay.demandsRestart(observed, record)) {
+      context.log(
+          Notice.Level.INFO, "restarting the replica", "it does not reach the primary's timeline");
+      reset();
+      run(new DriverOperation.Stop());
     } else if (state.streaming() && state.upstream().equals(address)) {
       reset();
     } else if (context.isDue(now, resumeAt)) {
