@@ -16,7 +16,8 @@ usage: [LAB=name] hosts.sh COMMAND ...
   daemon HOST              print the daemon's process id as the host sees it (exit 1: not running)
   kill HOST                kill -9 of the daemon only; its resources stay active
   pause HOST | resume HOST stop and continue the daemon's processes
-  freeze HOST | thaw HOST  the same with the cgroup freezer, which sends no signal
+  freeze HOST | thaw HOST  the same with the cgroup freezer, which sends no signal; with
+                           LAB_INIT=systemd it freezes all services of the host
   short HOST KIND          a shortage of tasks, descriptors or memory, or a frozen disk, until
                            standard input closes (shortages.sh); check_shortages tests the machine
   freeze_shared HOST       freeze the shared disk's file system, if the host has mounted it;
@@ -587,8 +588,10 @@ find_task_group() {
 freeze() {
     local group
     find_group "$1" || fail "this machine has no control groups of version 2" 4
-    mkdir -p "$group" && on_daemon "$1" visit_family is_helper join_group "$group" ||
-        fail "the daemon of $1 cannot be put into $group" 4
+    if [ "${LAB_INIT:-}" != systemd ]; then
+        mkdir -p "$group" && on_daemon "$1" visit_family is_helper join_group "$group" ||
+            fail "the daemon of $1 cannot be put into $group" 4
+    fi
     echo 1 >"$group/cgroup.freeze"
     wait_until frozen "$group" || fail "the daemon of $1 does not freeze"
 }
