@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import heartbeat4j.protocol.replication.model.DatabaseState;
 import heartbeat4j.protocol.replication.model.DatabaseState.Activity;
 import heartbeat4j.protocol.replication.model.DatabaseState.Data;
+import heartbeat4j.protocol.replication.model.DriverOperation.Checkpoint;
 import heartbeat4j.protocol.replication.model.DriverOperation.Copy;
 import heartbeat4j.protocol.replication.model.DriverOperation.Require;
 import heartbeat4j.protocol.replication.model.DriverOperation.Rewind;
@@ -68,6 +69,35 @@ class PostgresqlSafetyIT {
 
     assertEquals(fork.timeline() + 1, bob.inspect().logEnd().timeline());
     assertEquals(Data.PRIMARY, bob.crash().data());
+  }
+
+  @Test
+  void crashAfterTheHistoryFileOfAPromotionStillLetsTheFormerPrimaryReturn() throws IOException {
+    bob.copyAndFollow(alice);
+    alice.sql("INSERT INTO rows VALUES (1)");
+    bob.catchUp(alice);
+    LogPosition fork = bob.crash().logEnd();
+    alice.sql("INSERT INTO rows VALUES (2)");
+    String offset = WalDirectory.formatOffset(fork.offset());
+    String segment = alice.sql("SELECT substr(pg_walfile_name('" + offset + "'), 9)");
+    alice.crash();
+    Path log = bob.cluster().walDirectory();
+    shell("cd %1$s && cp -a 00000001%2$s 00000002%2$s".formatted(log, segment));
+    bob.cluster()
+        .write(log.resolve(TimelineHistory.fileName(2)), "1\t" + offset + "\n", "rw-------");
+    Files.delete(bob.cluster().standbySignal());
+
+    assertEquals(fork, bob.inspect().logEnd());
+    bob.done(new Start());
+    bob.await(Activity.READY);
+    bob.promote();
+    bob.done(new Checkpoint());
+    alice.done(new Rewind(bob.source()));
+    alice.forgetPositions();
+    alice.follow(bob);
+
+    assertEquals(3, alice.inspect().logEnd().timeline());
+    assertEquals("1", alice.sql("SELECT count(*) FROM rows"));
   }
 
   @Test
@@ -159,6 +189,17 @@ class PostgresqlSafetyIT {
     bob.configure("hba_file = '%s'\n".formatted(rules));
     assertThrows(IOException.class, () -> bob.setup.prepareHost(List.of(), TIMEOUT, "password"));
     assertEquals("of root\n", Files.readString(rules));
+  }
+
+  @Test
+  void dataMustBelongToAnOwnerOfTheConfiguration() throws IOException {
+    shell("chown nobody " + alice.instance.configFile());
+    assertEquals(Activity.READY, alice.inspect().activity());
+    alice.done(new Require(Requirement.NOBODY));
+
+    shell("mkdir %1$s && chown nobody %1$s".formatted(bob.data));
+    assertTrue(bob.failure(new Copy(alice.source())).contains("different owners"));
+    Files.delete(bob.data);
   }
 
   @Test

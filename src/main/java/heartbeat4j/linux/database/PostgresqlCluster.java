@@ -71,8 +71,11 @@ record PostgresqlCluster(
       throw new IOException("cluster " + instance + " belongs to root, which PostgreSQL refuses");
     }
     // Otherwise the configuration's owner could choose as whom the programs run.
-    Object configOwner = Files.getAttribute(instance.configFile(), "unix:uid");
-    if (!configOwner.equals(0) && !configOwner.equals(owner.get("uid"))) {
+    List<Object> configOwners =
+        List.of(
+            Files.getAttribute(instance.configFile(), "unix:uid"),
+            Files.getAttribute(instance.configDirectory(), "unix:uid"));
+    if (!configOwners.contains(0) && !configOwners.contains(owner.get("uid"))) {
       throw new IOException(data + " and " + instance.configFile() + " have different owners");
     }
     return Optional.of(
