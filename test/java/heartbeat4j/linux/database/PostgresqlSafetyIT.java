@@ -14,6 +14,7 @@ import heartbeat4j.protocol.replication.model.DatabaseState.Activity;
 import heartbeat4j.protocol.replication.model.DatabaseState.Data;
 import heartbeat4j.protocol.replication.model.DriverOperation.Checkpoint;
 import heartbeat4j.protocol.replication.model.DriverOperation.Copy;
+import heartbeat4j.protocol.replication.model.DriverOperation.Promote;
 import heartbeat4j.protocol.replication.model.DriverOperation.Require;
 import heartbeat4j.protocol.replication.model.DriverOperation.Rewind;
 import heartbeat4j.protocol.replication.model.DriverOperation.Start;
@@ -103,7 +104,7 @@ class PostgresqlSafetyIT {
   @Test
   void targetOfAnEarlierRecoveryDoesNotEndTheReplay() throws IOException {
     alice.sql("ALTER SYSTEM SET recovery_target_name = 'nightly'");
-    alice.sql("ALTER SYSTEM SET recovery_target_timeline = 'current'");
+    alice.configure("recovery_target_timeline = 'current'\n");
     bob.copyAndFollow(alice);
     alice.done(new Require(new Requirement.Replica(BOB)));
     alice.sql("SELECT pg_create_restore_point('nightly')");
@@ -116,6 +117,15 @@ class PostgresqlSafetyIT {
 
     assertEquals("1", bob.sql("SELECT count(*) FROM rows"));
     alice.follow(bob);
+  }
+
+  @Test
+  void replicaWithNewRecoveryTargetIsNotPromoted() throws IOException {
+    bob.copyAndFollow(alice);
+
+    bob.configure("recovery_target_name = 'nightly'\n");
+
+    assertTrue(bob.failure(new Promote()).contains("recovery_target_name"));
   }
 
   @Test

@@ -73,9 +73,23 @@ final class ManagedSettings {
     Map<String, String> settings = new LinkedHashMap<>();
     settings.put("primary_conninfo", upstream);
     settings.put("primary_slot_name", "");
-    RECOVERY_TARGETS.forEach(name -> settings.put(name, ""));
-    settings.put("recovery_target_timeline", "latest");
+    settings.putAll(cancelRecoveryTargets());
     write(UPSTREAM, settings);
+  }
+
+  /**
+   * Returns settings only for the targets that exist, so that a later restore can still set one.
+   */
+  private Map<String, String> cancelRecoveryTargets() throws IOException {
+    Map<String, String> defaults = new LinkedHashMap<>();
+    RECOVERY_TARGETS.forEach(name -> defaults.put(name, ""));
+    defaults.put("recovery_target_timeline", "latest");
+    removeOverrides(defaults.keySet());
+    PostgresqlConfig operators =
+        PostgresqlConfig.read(cluster.instance().configFile())
+            .without(directory().resolve(UPSTREAM));
+    defaults.keySet().removeIf(name -> operators.find(name).isEmpty());
+    return defaults;
   }
 
   /** Fails if a target has been set since {@link #follow}. */
