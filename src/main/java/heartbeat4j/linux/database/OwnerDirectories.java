@@ -29,7 +29,7 @@ final class OwnerDirectories {
     if (!normalized.startsWith(cluster.instance().configDirectory())) {
       throw new IOException(directory + " must belong to the server's user");
     }
-    SecureDirectoryStream<Path> current = open(root);
+    SecureDirectoryStream<Path> current = openAny(root);
     for (Path name : root.relativize(normalized)) {
       try (SecureDirectoryStream<Path> parent = current) {
         current = parent.newDirectoryStream(name, NOFOLLOW_LINKS);
@@ -43,7 +43,7 @@ final class OwnerDirectories {
 
   private static SecureDirectoryStream<Path> openSame(Path directory, Object fileKey)
       throws IOException {
-    SecureDirectoryStream<Path> opened = open(directory);
+    SecureDirectoryStream<Path> opened = openAny(directory);
     try {
       BasicFileAttributeView view = opened.getFileAttributeView(BasicFileAttributeView.class);
       if (!fileKey.equals(view.readAttributes().fileKey())) {
@@ -57,7 +57,7 @@ final class OwnerDirectories {
   }
 
   @SuppressWarnings("StreamResourceLeak") // The caller closes it.
-  private static SecureDirectoryStream<Path> open(Path directory) throws IOException {
+  private static SecureDirectoryStream<Path> openAny(Path directory) throws IOException {
     return (SecureDirectoryStream<Path>) Files.newDirectoryStream(directory);
   }
 }
