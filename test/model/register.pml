@@ -66,8 +66,7 @@ bool forked;
     (MAJORITY(set, voters[b]) && (former[b] == 0 || !(joint) || MAJORITY(set, former[b])))
 #define PREPARED(b) (voters[b] == 0 && base[b] != BLANK && QUORUM(answers[b], base[b], true))
 
-byte i;       /* loop counter, 0 between steps */
-bool found;   /* false between steps */
+byte i;    /* loop counter, 0 between steps */
 
 inline prepare(c, b) {
     promised[c] = b;
@@ -85,14 +84,6 @@ inline send(b, new_voters, new_former) {
     overtaken = overtaken | (chosen > BIT(b) -> BIT(b) : 0);
     answers[b] = 0;
     base[b] = BLANK
-}
-
-/* A proposer may know of any chosen value, from its own round 2 or from the members' reports. */
-inline find_chosen_with_voters_of(b) {
-    for (i : INITIAL .. LAST) {
-        found = found || (HAS(chosen, i) && voters[i] == voters[b] && former[i] == former[b])
-    }
-    i = 0
 }
 
 inline choose(b) {
@@ -141,14 +132,9 @@ end:
         PREPARED(self) && former[base[self]] == 0 ->
         send(self, OLD_VOTERS + NEW_VOTERS - voters[base[self]], voters[base[self]])
     }
-    :: d_step { /* It ends that change. */
-        PREPARED(self) && former[base[self]] != 0 ->
-        find_chosen_with_voters_of(base[self]);
-        if
-        :: found -> send(self, voters[base[self]], 0)
-        :: else
-        fi;
-        found = false
+    :: d_step { /* It ends that change. It may know of any chosen ballot, even from a late report. */
+        PREPARED(self) && former[base[self]] != 0 && HAS(chosen, base[self]) ->
+        send(self, voters[base[self]], 0)
     }
     :: d_step { MAY_ACCEPT(0) -> accept(0, self) }
     :: d_step { MAY_ACCEPT(1) -> accept(1, self) }

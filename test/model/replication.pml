@@ -48,7 +48,7 @@ byte required[N];
 #define CONFIRMED    3   /* R2: the record names the peer as replica */
 #define ALONE        4   /* a completed round has shown this node as primary without a replica */
 #define REQUIRING    5   /* R5: the peer is required */
-#define CHECKPOINTED 6   /* R5: the position is noted */
+#define CHECKPOINTED 6   /* R5: the version and the position are noted */
 #define CAUGHT_UP    7   /* R5: the peer has reached that position */
 #define READ_EARLY   8   /* only without R7_STOP_FIRST */
 #define STOPPED      9   /* R7: the server is stopped */
@@ -169,7 +169,6 @@ end:
         :: replica != NOBODY -> write_record(primary, NOBODY)
         :: else
         fi;
-        same_version[self] = true;
         step[self] = ALONE
     }
     :: d_step {
@@ -177,7 +176,12 @@ end:
         required[self] = NOBODY;
         observe()
     }
-    :: d_step { step[self] == REQUIRING -> position[self] = wal[self]; step[self] = CHECKPOINTED }
+    :: d_step { /* R5 begins again from here after a change of the version, without a new round. */
+        step[self] >= REQUIRING && step[self] <= CAUGHT_UP ->
+        same_version[self] = primary == self;
+        position[self] = wal[self];
+        step[self] = CHECKPOINTED
+    }
     :: d_step {
         step[self] == CHECKPOINTED && STREAMS(peer[self], self) &&
         ((position[self] & ~wal[peer[self]]) == 0 || !RULE(R5_CATCH_UP)) ->
@@ -185,7 +189,7 @@ end:
         step[self] = CAUGHT_UP
     }
     :: d_step {
-        step[self] == CAUGHT_UP && primary == self && (same_version[self] || !RULE(R5_VERSION)) ->
+        step[self] == CAUGHT_UP && (same_version[self] || !RULE(R5_VERSION)) ->
         write_record(self, peer[self]);
         forget()
     }

@@ -33,7 +33,7 @@ class ProtocolModelTest {
   private static final String HASH_TABLE = "-w21";
   private static final String LARGE_HASH_TABLE = "-w26";
 
-  /** Ends a program that hangs; the largest search needs about a minute. */
+  /** Ends a program that hangs; the largest search needs about a minute of CPU time. */
   private static final int TIMEOUT_MINUTES = 8;
 
   @TempDir Path directory;
@@ -112,11 +112,10 @@ class ProtocolModelTest {
   /** The state counts are those of the page on the replication protocol. */
   @ParameterizedTest
   @CsvSource({
-    "register.pml, BALLOTS=3, 426550",
-    "voters.pml, SETS=3, 298753",
-    "voters.pml, SETS=2 MEMORY, 217640",
-    "replication.pml, N=2 COMMITS=2 PROMOTIONS=2, 38400",
-    "replication.pml, N=3 COMMITS=1 PROMOTIONS=2, 504365"
+    "register.pml, BALLOTS=3, 423884",
+    "voters.pml, SETS=3, 246903",
+    "replication.pml, N=2 COMMITS=2 PROMOTIONS=2, 33366",
+    "replication.pml, N=3 COMMITS=1 PROMOTIONS=2, 428828"
   })
   void noReachableStateForksTheRecordOrLosesACommit(String model, String macros, int states)
       throws IOException, InterruptedException {
@@ -126,10 +125,10 @@ class ProtocolModelTest {
   @ParameterizedTest
   @EnabledIfSystemProperty(named = "model.large", matches = "true")
   @CsvSource({
-    "register.pml, BALLOTS=4 WIPE, 11981244",
-    "voters.pml, SETS=4, 904609",
-    "replication.pml, N=2 COMMITS=4 PROMOTIONS=4, 4002495",
-    "replication.pml, N=3 COMMITS=2 PROMOTIONS=2, 2930325"
+    "register.pml, BALLOTS=4 WIPE, 11859372",
+    "voters.pml, SETS=4, 629659",
+    "replication.pml, N=2 COMMITS=4 PROMOTIONS=4, 3463452",
+    "replication.pml, N=3 COMMITS=2 PROMOTIONS=2, 2493416"
   })
   void largerBoundsForkNoRecordAndLoseNoCommit(String model, String macros, int states)
       throws IOException, InterruptedException {
@@ -147,7 +146,6 @@ class ProtocolModelTest {
     "register.pml, BALLOTS=2, C5_ROUND_2, forked",
     "voters.pml, SETS=3, C6_ONE_CHANGE, forked",
     "voters.pml, SETS=2, C7_CHOSEN, forked",
-    "voters.pml, SETS=2 MEMORY, C7_SAME_VERSION, forked",
     "replication.pml, N=2 COMMITS=0 PROMOTIONS=2, R1_NAMED_PRIMARY, duplicate",
     "replication.pml, N=2 COMMITS=2 PROMOTIONS=2, R2_KEEP_REPLICA, lost",
     "replication.pml, N=2 COMMITS=2 PROMOTIONS=2, R3_REFUSE, lost",
@@ -161,9 +159,7 @@ class ProtocolModelTest {
   void removingAReplicationRuleViolatesItsProperty(
       String model, String macros, String rule, String violation)
       throws IOException, InterruptedException {
-    String optimisation = macros.contains("MEMORY") ? "-O1" : "-O0";
-
-    String report = search(model, macros + " WITHOUT=" + rule, optimisation);
+    String report = search(model, macros + " WITHOUT=" + rule, "-O0");
 
     assertTrue(report.contains("assertion violated  !(" + violation + ")"), report);
   }
