@@ -271,7 +271,7 @@ public final class Register {
             .map(ReplicationRecord::voters)
             .filter(it -> !it.isChanging() && members.containsAll(it.current().keySet()))
             .<Map<NodeName, Long>>map(Voters::current)
-            .orElse(Map.of());
+            .orElseGet(TreeMap::new);
     return copies.findLacking(voters, chosenBallot);
   }
 }
