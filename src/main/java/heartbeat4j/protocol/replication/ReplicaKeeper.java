@@ -172,7 +172,7 @@ final class ReplicaKeeper {
       return;
     }
     if (!reason.equals(problem)) {
-      context.log(Notice.Level.WARN, "the local server is not yet a replica", reason);
+      context.log(Notice.Level.WARN, "the local server does not stream from the primary", reason);
     }
     problem = reason;
     needsCopy = onlyCopyHelps;
