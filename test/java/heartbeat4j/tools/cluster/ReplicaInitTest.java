@@ -79,7 +79,8 @@ class ReplicaInitTest {
         cluster.events);
     for (Host host : cluster.running()) {
       assertTrue(host.loaded.get("haresources").endsWith(GROUP + " " + RESOURCE + "\n"));
-      assertTrue(host.loaded.get("ha.cf").endsWith("\nmonitor " + RESOURCE + "\n"));
+      assertTrue(
+          host.loaded.get("ha.cf").endsWith("\nmonitor " + RESOURCE + " interval=1s timeout=5s\n"));
     }
     assertEquals(alice.postgresql.password, bob.postgresql.password);
     assertFalse(cluster.output.toString().contains(alice.postgresql.password.orElseThrow()));
@@ -408,7 +409,7 @@ class ReplicaInitTest {
     init();
     changeRecord(it -> it.withReplica(Optional.of(BOB), 0));
     alice.replace("haresources", " " + RESOURCE, "");
-    alice.replace("ha.cf", "monitor " + RESOURCE, "");
+    alice.replace("ha.cf", "monitor " + RESOURCE + " interval=1s timeout=5s", "");
     apply();
     alice.replace("haresources", GROUP, GROUP + " " + RESOURCE);
 

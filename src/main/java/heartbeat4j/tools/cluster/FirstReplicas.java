@@ -126,7 +126,9 @@ record FirstReplicas(
     nodes.forEach(it -> it.edit(ConfigFiles.HARESOURCES, group::addTo));
     validate();
     if (lacksMonitor(local)) {
-      String line = "monitor " + resource() + "\n";
+      // The check starts no process. With the default interval, a crash would go unnoticed for 10
+      // s.
+      String line = "monitor " + resource() + " interval=1s timeout=5s\n";
       nodes.forEach(
           it ->
               it.edit(ConfigFiles.HA_CF, text -> text + (text.endsWith("\n") ? "" : "\n") + line));
