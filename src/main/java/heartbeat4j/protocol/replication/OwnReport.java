@@ -86,7 +86,11 @@ final class OwnReport {
       return new Described(ServerCondition.NEEDS_COPY, defect.orElse(problem));
     }
     DatabaseState state = observed.state();
-    String detail = problem.isEmpty() && !state.streaming() ? eligibility.reason() : problem;
+    // That the record does not name this node is no cause of its server's state.
+    boolean unnamed =
+        context.register().chosen().filter(it -> !it.names(context.self())).isPresent();
+    String detail =
+        problem.isEmpty() && !state.streaming() && !unnamed ? eligibility.reason() : problem;
     return switch (state.activity()) {
       case STOPPED -> new Described(ServerCondition.STOPPED, detail);
       case BUSY -> new Described(ServerCondition.BUSY, detail);
