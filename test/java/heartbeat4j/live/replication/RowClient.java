@@ -40,6 +40,7 @@ public final class RowClient implements AutoCloseable {
 
   private final DatabaseLab cluster;
   private final AtomicLong numbers = new AtomicLong();
+  private final AtomicLong failures = new AtomicLong();
   private final ExecutorService threads =
       Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("row client").factory());
   private final List<Future<?>> writers = new ArrayList<>();
@@ -69,20 +70,21 @@ public final class RowClient implements AutoCloseable {
   }
 
   private Void write(String address, Duration interval) throws InterruptedException {
-    Deque<SqlConnection> connections = new ArrayDeque<>();
+    Deque<ShopSession> connections = new ArrayDeque<>();
     while (!closed) {
       try {
-        connections.addLast(SqlConnection.open(address));
+        connections.addLast(ShopSession.open(address));
         if (connections.size() > WAITING_CONNECTIONS_MAX + 1) {
           connections.removeFirst().close();
         }
         writeUntilTimeout(connections.getLast(), address, interval);
       } catch (IOException | ExecutionException e) {
         // The server is down or has closed the connection.
+        countFailure(address);
         Thread.sleep(interval);
       }
     }
-    for (SqlConnection connection : connections) {
+    for (ShopSession connection : connections) {
       try {
         connection.close();
       } catch (IOException e) {
@@ -93,7 +95,7 @@ public final class RowClient implements AutoCloseable {
   }
 
   /** An error keeps the connection: a replica refuses rows until the moment of its promotion. */
-  private void writeUntilTimeout(SqlConnection connection, String address, Duration interval)
+  private void writeUntilTimeout(ShopSession connection, String address, Duration interval)
       throws InterruptedException, ExecutionException {
     while (!closed) {
       try {
@@ -107,16 +109,29 @@ public final class RowClient implements AutoCloseable {
     }
   }
 
-  private Void insert(SqlConnection connection, String address) throws IOException {
+  private Void insert(ShopSession connection, String address) throws IOException {
     long number = numbers.incrementAndGet();
     long sent = System.nanoTime();
     String statement = "insert into rows values (" + number + ")";
-    if (connection.execute(statement) == SqlConnection.Answer.SUCCESS) {
+    if (connection.execute(statement) == ShopSession.Answer.SUCCESS) {
       synchronized (this) {
         rows.add(new Row(number, address, sent, System.nanoTime()));
       }
+    } else {
+      countFailure(address);
     }
     return null;
+  }
+
+  private void countFailure(String address) {
+    if (address.equals(DatabaseLab.VIP)) {
+      failures.incrementAndGet();
+    }
+  }
+
+  /** How often a connection or a statement through the virtual IP has failed. */
+  public long failures() {
+    return failures.get();
   }
 
   /** The rows in the order of their acknowledgement. */

@@ -14,7 +14,7 @@ import java.time.Duration;
  * A session of the user "shop", in the simple query protocol of PostgreSQL. Unlike a driver, it
  * never cancels or repeats a statement, and it lets another thread await the answer.
  */
-final class SqlConnection implements AutoCloseable {
+final class ShopSession implements AutoCloseable {
   private static final int PROTOCOL_3 = 3 << 16;
 
   /** Shorter than the first retransmission, so that a moved address is found soon. */
@@ -32,18 +32,18 @@ final class SqlConnection implements AutoCloseable {
   private final Socket socket;
   private final DataInputStream input;
 
-  private SqlConnection(Socket socket) throws IOException {
+  private ShopSession(Socket socket) throws IOException {
     this.socket = socket;
     input = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
   }
 
   /** Connects from the network namespace of the calling thread. */
-  static SqlConnection open(String address) throws IOException {
+  static ShopSession open(String address) throws IOException {
     Socket socket = new Socket();
     try {
       socket.connect(new InetSocketAddress(address, 5432), (int) CONNECT_TIMEOUT.toMillis());
       socket.setSoTimeout((int) LOGIN_TIMEOUT.toMillis());
-      SqlConnection connection = new SqlConnection(socket);
+      ShopSession connection = new ShopSession(socket);
       connection.logIn();
       socket.setSoTimeout(0);
       return connection;

@@ -1,0 +1,137 @@
+package heartbeat4j.live.replication;
+
+import static heartbeat4j.live.replication.DatabaseLab.RESOURCE;
+import static heartbeat4j.live.replication.DatabaseLab.VIP;
+import static heartbeat4j.live.replication.DatabaseLab.localSql;
+import static heartbeat4j.live.replication.DatabaseLab.sh;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import heartbeat4j.live.lab.LabHost;
+import heartbeat4j.live.replication.DatabaseLab.Carol;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.ResourceLock;
+
+/** A node that lacks commits never becomes primary, unless the operator accepts the loss. */
+@ResourceLock(SharedDatabaseLab.FIRST_LAB)
+class StaleDataIT extends SharedDatabaseLab {
+  private static final Duration LONG_WAIT =
+      Duration.ofSeconds(Integer.getInteger("replication.wait", 60));
+
+  StaleDataIT() {
+    super(Carol.WITNESS);
+  }
+
+  @Test
+  @Order(1)
+  void staleReplicaWaitsForThePrimary() {
+    LabHost primary = primary();
+    LabHost replica = replica();
+    leaveOnlyStaleReplica(primary, replica);
+
+    assertNothingStarts(replica, LONG_WAIT);
+    cluster.carol.powerCut();
+    cluster.powerOn(cluster.carol);
+    assertNothingStarts(replica, LONG_WAIT);
+
+    awaitMissingPrimary(cluster.carol, primary, replica);
+    assertOutput(replica, "ha replica", 6, "only " + primary.name() + " has the commits");
+    assertOutput(replica, "ha move " + VIP + " " + replica.name(), 1);
+    printOutage("boot of the primary", () -> cluster.powerOn(primary));
+  }
+
+  @Test
+  @Order(2)
+  void acceptedLossPromotesTheStaleReplica() {
+    LabHost primary = primary();
+    LabHost replica = replica();
+    long replicatedUntil = client.acknowledged().getLast().acknowledgedNanos();
+    leaveOnlyStaleReplica(primary, replica);
+    assertOutput(replica, "ha replica accept-loss", 1, "has been stale since", "LOST");
+    assertNothingStarts(replica, Duration.ofSeconds(2));
+    long acceptedAt = System.nanoTime();
+
+    assertOutput(replica, "ha replica accept-loss --yes", 0, "may now become primary");
+
+    List<RowClient.Row> lost = client.missing();
+    assertFalse(lost.isEmpty(), "the primary had acknowledged rows alone");
+    assertTrue(lost.getFirst().acknowledgedNanos() - replicatedUntil > 0, lost::toString);
+    assertTrue(lost.getLast().acknowledgedNanos() - acceptedAt < 0, lost::toString);
+    client.forget(lost);
+    cluster.powerOn(primary);
+    copyTo(primary);
+  }
+
+  @Test
+  @Order(3)
+  void reinstalledWitnessDoesNotHelpTheStaleReplica() {
+    LabHost primary = primary();
+    LabHost replica = replica();
+    leavePrimaryAlone(replica);
+    primary.powerCut();
+    cluster.carol.powerCut();
+    cluster.powerOnWithoutHeartbeat(cluster.carol);
+    sh(cluster.carol, "rm -r /var/lib/heartbeat/*");
+    startHeartbeat(cluster.carol);
+
+    cluster.powerOn(replica);
+
+    awaitOutput(replica, "ha status", "CRITICAL", "start " + primary.name());
+    assertNothingStarts(replica, LONG_WAIT);
+    awaitOutput(cluster.carol, "ha status", "CRITICAL", primary.name());
+    cluster.powerOn(primary);
+  }
+
+  private void leaveOnlyStaleReplica(LabHost primary, LabHost replica) {
+    leavePrimaryAlone(replica);
+    primary.powerCut();
+    cluster.powerOn(replica);
+    awaitMissingPrimary(replica, primary, replica);
+  }
+
+  private void awaitMissingPrimary(LabHost observer, LabHost primary, LabHost replica) {
+    awaitOutput(
+        observer,
+        "ha status",
+        "CRITICAL",
+        "only " + primary.name() + " has the commits since",
+        "start " + primary.name(),
+        "ha replica accept-loss " + RESOURCE + " on " + replica.name());
+  }
+
+  private void assertNothingStarts(LabHost replica, Duration time) {
+    long since = System.nanoTime();
+    long acquisitions = countInLog(replica, "Acquiring resource group");
+    assertHoldsFor(
+        time,
+        "the group runs nowhere",
+        () -> client.sentSince(since).isEmpty() && !replica.holds(VIP));
+    assertEquals(acquisitions, countInLog(replica, "Acquiring resource group"));
+  }
+
+  @Test
+  @Order(4)
+  void replicaThatHasMissedTooMuchLogIsRepairedByACopy() {
+    LabHost primary = primary();
+    LabHost replica = replica();
+    localSql(primary, "alter system set wal_keep_size = '16MB'");
+    localSql(primary, "select pg_reload_conf()");
+    leavePrimaryAlone(replica);
+    for (int segment = 0; segment < 4; segment++) {
+      client.awaitCommit();
+      localSql(primary, "select pg_switch_wal()");
+      localSql(primary, "checkpoint");
+    }
+    localSql(primary, "alter system reset wal_keep_size");
+    localSql(primary, "select pg_reload_conf()");
+
+    cluster.powerOn(replica);
+
+    awaitOutput(primary, "ha status -v", replica.name() + " replica needs copy");
+    printOutage("copy", () -> copyTo(replica));
+  }
+}
