@@ -19,7 +19,7 @@
 # Outage      The longest gap between acknowledged rows, for a fault after 4 s of load. The run fails
 #             if an acknowledged row is missing. A power cut keeps the page cache, so it does not
 #             test fsync. A host boots again while the next cluster is being measured.
-# Throughput  pgbench with 8 clients for 10 s, on the same hosts and data: twice a round with
+# Throughput  pgbench with 8 clients for 8 s, on the same hosts and data: twice a round with
 #             heartbeat4j, and twice with all its daemons stopped and PostgreSQL started by hand.
 # Idle        CPU time of the daemon's unit, which includes psql, and of that session's backend, for
 #             30 s in two further clusters, with and without a database, at least 3 minutes old.

@@ -26,7 +26,7 @@ final class DatabaseIdleCost implements AutoCloseable {
       done
       """;
 
-  private final DatabaseLab with = DatabaseLab.replicated(DatabaseLab.Carol.WITNESS);
+  private final DatabaseLab with = DatabaseLab.withPackages(DatabaseLab.Carol.WITNESS);
   private final DatabaseLab without = DatabaseLab.withPackages(DatabaseLab.Carol.WITNESS);
   private final long startedNanos;
 
@@ -39,6 +39,8 @@ final class DatabaseIdleCost implements AutoCloseable {
 
   DatabaseIdleCost() {
     Heartbeat4jDatabase.startWithoutDatabase(without);
+    Heartbeat4jDatabase.startWithoutDatabase(with);
+    Heartbeat4jDatabase.addDatabase(with);
     startedNanos = System.nanoTime();
   }
 

@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 /** Compares pgbench's throughput under heartbeat4j with that of the same servers on their own. */
 final class DatabaseThroughput {
   private static final String PGBENCH =
-      "/usr/lib/postgresql/%s/bin/pgbench -h %s -U postgres -n -c8 -j2 -M prepared -T10 postgres";
+      "/usr/lib/postgresql/%s/bin/pgbench -h %s -U postgres -n -c8 -j2 -M prepared -T8 postgres";
   private static final Pattern TRANSACTIONS = Pattern.compile("tps = ([0-9.]+)");
 
   private final Heartbeat4jDatabase cluster;

@@ -14,12 +14,16 @@ final class Heartbeat4jDatabase implements DatabaseCluster {
     this.hosts = hosts;
     DatabaseLab.sh(hosts.alice, "systemctl start " + DatabaseLab.UNIT);
     startWithoutDatabase(hosts);
-    DatabaseLab.sh(hosts.alice, "ha replica init --yes " + DatabaseLab.DATABASE);
+    addDatabase(hosts);
   }
 
   /** Starts a cluster that has only the virtual IP. */
   static void startWithoutDatabase(DatabaseLab hosts) {
     DatabaseLab.sh(hosts.alice, "ha init alice bob --witness carol --yes --vip " + DatabaseLab.VIP);
+  }
+
+  static void addDatabase(DatabaseLab hosts) {
+    DatabaseLab.sh(hosts.alice, "ha replica init --yes " + DatabaseLab.DATABASE);
   }
 
   /** The time that {@code ha check} predicts between the owner's last heartbeat and a takeover. */
