@@ -55,7 +55,7 @@ final class CommitLoad implements AutoCloseable {
 
   private void write(String address, long phaseNanos) {
     while (awaitTurn(phaseNanos)) {
-      try (SqlConnection connection = SqlConnection.open(address)) {
+      try (LoadConnection connection = LoadConnection.open(address)) {
         boolean writable = false;
         do {
           // A connection to a replica survives its promotion.
@@ -76,7 +76,7 @@ final class CommitLoad implements AutoCloseable {
     return !closed;
   }
 
-  private void commit(SqlConnection connection) throws IOException {
+  private void commit(LoadConnection connection) throws IOException {
     String accounts =
         ThreadLocalRandom.current()
             .ints(ACCOUNTS_PER_COMMIT, 1, SampleDatabase.ACCOUNTS + 1)

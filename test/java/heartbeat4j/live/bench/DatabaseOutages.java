@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Applies faults to one {@link DatabaseCluster} under load, and verifies the acknowledged rows. */
+/** Applies faults to one {@link ManagedDatabase} under load, and verifies the acknowledged rows. */
 final class DatabaseOutages {
   private static final Duration LOAD_BEFORE_FAULT = Duration.ofSeconds(4);
 
@@ -36,12 +36,12 @@ final class DatabaseOutages {
   }
 
   private final String name;
-  private final DatabaseCluster cluster;
+  private final ManagedDatabase cluster;
   private final DatabaseLab hosts;
-  private final Map<Fault, Samples> seconds = new EnumMap<>(Fault.class);
+  private final Map<Fault, Measurements> seconds = new EnumMap<>(Fault.class);
   private final List<Long> acknowledged = new ArrayList<>();
 
-  DatabaseOutages(String name, DatabaseCluster cluster) {
+  DatabaseOutages(String name, ManagedDatabase cluster) {
     this.name = name;
     this.cluster = cluster;
     this.hosts = cluster.hosts();
@@ -105,12 +105,12 @@ final class DatabaseOutages {
     }
   }
 
-  DatabaseCluster cluster() {
+  ManagedDatabase cluster() {
     return cluster;
   }
 
-  Samples seconds(Fault fault) {
-    return seconds.computeIfAbsent(fault, _ -> new Samples());
+  Measurements seconds(Fault fault) {
+    return seconds.computeIfAbsent(fault, _ -> new Measurements());
   }
 
   int acknowledgedRows() {

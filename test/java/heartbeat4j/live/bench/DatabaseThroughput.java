@@ -21,8 +21,8 @@ final class DatabaseThroughput {
 
   /** The order with, without, without, with cancels a steady drift of the machine. */
   void measure(int rounds) {
-    Samples managed = new Samples();
-    Samples unmanaged = new Samples();
+    Measurements managed = new Measurements();
+    Measurements unmanaged = new Measurements();
     for (int round = 1; round <= rounds; round++) {
       LabHost primary = cluster.awaitPrimary();
       managed.add(runPgbench("with heartbeat4j"));

@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.List;
 
 /** Runs the database with heartbeat4j, a witness and a virtual IP, as its commands set that up. */
-final class Heartbeat4jDatabase implements DatabaseCluster {
+final class Heartbeat4jDatabase implements ManagedDatabase {
   private final DatabaseLab hosts;
 
   Heartbeat4jDatabase(DatabaseLab hosts) {

@@ -7,7 +7,7 @@ import heartbeat4j.live.replication.DatabaseLab;
 import java.util.List;
 
 /** Runs the database with Patroni in Debian's layout, and etcd on all three hosts. */
-final class PatroniDatabase implements DatabaseCluster {
+final class PatroniDatabase implements ManagedDatabase {
   private static final String CONFIG_FILE = "/etc/patroni/bench.yml";
 
   /** The parameters are those of {@code ha replica init}. The watchdog would be the machine's. */

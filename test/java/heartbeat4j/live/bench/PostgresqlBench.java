@@ -20,7 +20,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Measures the outages of each {@link DatabaseCluster}, fault by fault in turn, and the costs of
+ * Measures the outages of each {@link ManagedDatabase}, fault by fault in turn, and the costs of
  * heartbeat4j. Started by test/bench/postgresql.sh.
  */
 final class PostgresqlBench {
@@ -127,7 +127,7 @@ final class PostgresqlBench {
 
   private void startPatroni(Manager manager, PatroniDatabase.Timing timing, SampleDatabase sample) {
     if (managers.contains(manager) && !faults.isEmpty()) {
-      DatabaseCluster cluster = new PatroniDatabase(build(manager, sample), timing);
+      ManagedDatabase cluster = new PatroniDatabase(build(manager, sample), timing);
       outages.put(manager, new DatabaseOutages(manager.title, cluster));
     }
   }
@@ -140,7 +140,7 @@ final class PostgresqlBench {
   }
 
   private void measureOutages() throws InterruptedException {
-    Samples load = new Samples();
+    Measurements load = new Measurements();
     for (int round = 1; round <= rounds; round++) {
       for (Fault fault : faults) {
         for (DatabaseOutages cluster : outages.values()) {

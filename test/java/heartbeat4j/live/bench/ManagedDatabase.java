@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** A synchronously replicated PostgreSQL database under one manager. */
-interface DatabaseCluster {
+interface ManagedDatabase {
   DatabaseLab hosts();
 
   /** The addresses at which a client looks for the primary. */

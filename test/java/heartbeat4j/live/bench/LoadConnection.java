@@ -14,7 +14,7 @@ import java.nio.ByteBuffer;
  * A connection to a PostgreSQL server that asks for no password. Unlike psql, it notices within
  * milliseconds that a host is gone, and still waits for a live host however long that takes.
  */
-final class SqlConnection implements AutoCloseable {
+final class LoadConnection implements AutoCloseable {
   private static final int PORT = 5432;
   private static final int PROTOCOL_VERSION = 3 << 16;
   private static final int CONNECT_MILLIS_MAX = 25;
@@ -26,21 +26,21 @@ final class SqlConnection implements AutoCloseable {
   private final Socket socket;
   private final DataInputStream input;
 
-  private SqlConnection(InetSocketAddress server, Socket socket) throws IOException {
+  private LoadConnection(InetSocketAddress server, Socket socket) throws IOException {
     this.server = server;
     this.socket = socket;
     input = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
   }
 
   /** Logs in to the database "postgres" as its superuser. */
-  static SqlConnection open(String address) throws IOException {
+  static LoadConnection open(String address) throws IOException {
     InetSocketAddress server = new InetSocketAddress(address, PORT);
     Socket socket = new Socket();
     try {
       socket.connect(server, CONNECT_MILLIS_MAX);
       socket.setSoTimeout(SILENCE_MILLIS_MAX);
       socket.setTcpNoDelay(true);
-      SqlConnection connection = new SqlConnection(server, socket);
+      LoadConnection connection = new LoadConnection(server, socket);
       byte[] parameters = "user\0postgres\0\0".getBytes(UTF_8);
       int length = 2 * Integer.BYTES + parameters.length;
       connection.exchange(

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Locale;
 
 /** The values of one figure in all rounds. */
-final class Samples {
+final class Measurements {
   private final List<Double> sorted = new ArrayList<>();
 
   void add(double value) {
