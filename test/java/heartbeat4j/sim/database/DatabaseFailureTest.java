@@ -9,8 +9,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.policy.Failback;
 import heartbeat4j.protocol.model.policy.Monitor;
+import heartbeat4j.protocol.replication.model.ReplicationMessage;
 import heartbeat4j.protocol.replication.model.ReplicationRequest;
 import heartbeat4j.protocol.replication.model.Requirement;
+import heartbeat4j.protocol.replication.model.ServerCondition;
 import heartbeat4j.protocol.wire.auth.Method;
 import heartbeat4j.sim.faults.Cuts;
 import heartbeat4j.sim.members.EditedCluster;
@@ -80,6 +82,34 @@ class DatabaseFailureTest {
 
     requireProtectedOn(bob);
     assertEquals(1, database.ledger().rewinds());
+  }
+
+  @Test
+  void successfulRewindNeverRequestsACopy() {
+    server(bob).blockPortUntil(world.now() + 2 * SECOND);
+    server(alice).commit(100);
+    run(1);
+    alice.powerCut();
+    run(8);
+
+    alice.start();
+
+    for (int millis = 0; millis < 8000; millis++) {
+      database.runFor(SECOND / 1000);
+      Optional<SimulatedMember> member = database.member(alice.name());
+      assertFalse(member.filter(DatabaseFailureTest::needsCopy).isPresent());
+      if (millis % 100 == 0) {
+        // It causes an inspection, which finds the data damaged during the rewind.
+        member.ifPresent(it -> it.submit(new ReplicationRequest.Status(), SECOND));
+      }
+    }
+    requireProtectedOn(bob);
+    assertEquals(1, database.ledger().rewinds());
+  }
+
+  private static boolean needsCopy(SimulatedMember member) {
+    ReplicationMessage.Report report = member.view().reports().get(member.name());
+    return report != null && report.condition() == ServerCondition.NEEDS_COPY;
   }
 
   @Test

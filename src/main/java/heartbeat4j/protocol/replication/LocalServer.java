@@ -57,6 +57,11 @@ final class LocalServer {
   private long wanted;
   private long validFrom;
 
+  /** The last rewind or copy that has ended, and the first inspection that shows its result. */
+  private Optional<DriverOperation> replacement = Optional.empty();
+
+  private long replacementShownBy;
+
   LocalServer(Consumer<ReplicationAction> actions) {
     this.actions = actions;
   }
@@ -74,6 +79,10 @@ final class LocalServer {
     check(call != null, "no operation %d", id);
     call.outcome = Optional.of(outcome);
     invalidate();
+    if (replacesData(call.operation)) {
+      replacement = Optional.of(call.operation);
+      replacementShownBy = validFrom;
+    }
   }
 
   static Optional<String> describeFailure(DriverOperation.Outcome outcome) {
@@ -105,9 +114,20 @@ final class LocalServer {
 
   /** Whether a rewind or a copy runs, which can take hours; the server is stopped meanwhile. */
   boolean isReplacingData() {
+    return runningOperation().filter(LocalServer::replacesData).isPresent();
+  }
+
+  /**
+   * The rewind or copy whose intermediate state, such as damaged data, {@link #latest} may show.
+   */
+  Optional<DriverOperation> uninspectedReplacement() {
     return runningOperation()
-        .filter(it -> it instanceof DriverOperation.Rewind || it instanceof DriverOperation.Copy)
-        .isPresent();
+        .filter(LocalServer::replacesData)
+        .or(() -> replacement.filter(_ -> !hasEnded(replacementShownBy)));
+  }
+
+  private static boolean replacesData(DriverOperation operation) {
+    return operation instanceof DriverOperation.Rewind || operation instanceof DriverOperation.Copy;
   }
 
   /** Requests an inspection, and returns its number. */

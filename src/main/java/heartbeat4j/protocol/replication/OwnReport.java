@@ -72,8 +72,9 @@ final class OwnReport {
     if (!context.settings().keepsData()) {
       return new Described(ServerCondition.WITNESS, "");
     }
-    if (server.isReplacingData()) {
-      boolean copies = server.runningOperation().orElseThrow() instanceof DriverOperation.Copy;
+    Optional<DriverOperation> replacement = server.uninspectedReplacement();
+    if (replacement.isPresent()) {
+      boolean copies = replacement.get() instanceof DriverOperation.Copy;
       return new Described(copies ? ServerCondition.COPYING : ServerCondition.REWINDING, "");
     }
     if (server.failure().isPresent() || server.latest().isEmpty()) {
