@@ -67,9 +67,9 @@ final class DatabaseCluster {
     Path built = GuestPackage.builtPackage();
     copyToBoth(built);
     ManualPage page = ManualPage.read(PAGE);
-    GuestPackage.skipAotTraining();
+    GuestPackage.skipAotTraining(HOSTS);
     follow(page.section("Install"));
-    GuestPackage.speedUpTheJvm(built);
+    GuestPackage.speedUpTheJvm(HOSTS, built);
     follow(page.section("Replicate the disk"));
     follow(page.section("Configure the cluster"));
     follow(page.section("Verify"));

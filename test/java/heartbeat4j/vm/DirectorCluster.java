@@ -65,10 +65,10 @@ final class DirectorCluster {
     }
     Path built = GuestPackage.builtPackage();
     copyToBoth(built);
-    GuestPackage.skipAotTraining();
+    GuestPackage.skipAotTraining(HOSTS);
     copyToBoth(Path.of(Traffic.SCRIPT));
     onBoth(SETUP);
-    GuestPackage.speedUpTheJvm(built);
+    GuestPackage.speedUpTheJvm(HOSTS, built);
     write(file);
     onBoth("systemctl start heartbeat");
     // On a busy machine a cold JVM can exceed the start timeout, and the group goes to bob.

@@ -1,10 +1,11 @@
 package heartbeat4j.vm;
 
-import static heartbeat4j.vm.VmLab.copyToBoth;
-import static heartbeat4j.vm.VmLab.onBoth;
+import static heartbeat4j.vm.VmLab.copyTo;
+import static heartbeat4j.vm.VmLab.onEach;
 import static heartbeat4j.vm.VmLab.run;
 
 import java.nio.file.Path;
+import java.util.List;
 
 /** The Debian package under test, and what makes it usable under emulation. */
 final class GuestPackage {
@@ -45,16 +46,16 @@ final class GuestPackage {
    * most of the time that its peer waits for a restart. The training is reported as failed, so that
    * an upgrade allows the longer time for that restart.
    */
-  static void skipAotTraining() {
-    onBoth(SKIP_TRAINING.formatted(INSTALL_CACHES));
+  static void skipAotTraining(List<String> hosts) {
+    onEach(hosts, SKIP_TRAINING.formatted(INSTALL_CACHES));
   }
 
   /** Installs AOT caches that were built here, which shows that they work on a different CPU. */
-  static void speedUpTheJvm(Path built) {
+  static void speedUpTheJvm(List<String> hosts, Path built) {
     Path caches = VmLab.DIRECTORY.resolve("aot.tar");
     run("client", BUILD_CACHES.formatted(built, caches));
-    copyToBoth(caches);
-    onBoth(INSTALL_CACHES);
-    onBoth("echo HEARTBEAT_LAZY_JIT=1 >/etc/default/heartbeat");
+    copyTo(hosts, caches);
+    onEach(hosts, INSTALL_CACHES);
+    onEach(hosts, "echo HEARTBEAT_LAZY_JIT=1 >/etc/default/heartbeat");
   }
 }

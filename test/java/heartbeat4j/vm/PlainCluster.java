@@ -45,9 +45,9 @@ final class PlainCluster {
     VmLab.upWithClient();
     Path built = GuestPackage.builtPackage();
     copyToBoth(built);
-    GuestPackage.skipAotTraining();
+    GuestPackage.skipAotTraining(HOSTS);
     onBoth(INSTALL);
-    GuestPackage.speedUpTheJvm(built);
+    GuestPackage.speedUpTheJvm(HOSTS, built);
     onBoth(CONFIGURE.formatted(moreDirectives));
   }
 

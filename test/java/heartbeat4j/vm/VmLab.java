@@ -25,10 +25,11 @@ final class VmLab {
   static final String ALICE = "alice";
   static final String BOB = "bob";
 
-  /** The client with a kernel of its own; it is off unless a test powers it on. */
+  /** The client or witness with a kernel of its own; it is off unless a test powers it on. */
   static final String DAVE = "dave";
 
   static final List<String> HOSTS = List.of(ALICE, BOB);
+  static final List<String> GUESTS = List.of(ALICE, BOB, DAVE);
   static final Path DIRECTORY = Path.of(System.getenv().getOrDefault("VM_DIR", "target/vm"));
 
   private static final String SCRIPT = "test/lab/vm.sh";
@@ -46,7 +47,7 @@ final class VmLab {
   static void upWithClient() {
     control("up");
     control("on", DAVE);
-    Stream.of(ALICE, BOB, DAVE).forEach(VmLab::awaitBoot);
+    GUESTS.forEach(VmLab::awaitBoot);
   }
 
   /** Saves the journals, and removes the lab unless {@code -Dvm.keep} is set. */
@@ -62,6 +63,10 @@ final class VmLab {
 
   static boolean isPoweredOn(String host) {
     return execute(command("chassis", host, "get", "power")).mustSucceed().line().equals("power:1");
+  }
+
+  static List<String> poweredGuests() {
+    return GUESTS.stream().filter(VmLab::isPoweredOn).toList();
   }
 
   static void awaitBoot(String host) {
@@ -91,13 +96,29 @@ final class VmLab {
   }
 
   static void onBoth(String script) {
-    try (ExecutorService threads = Executors.newFixedThreadPool(HOSTS.size())) {
-      Parallel.map(threads, HOSTS.stream(), host -> run(host, script));
+    onEach(HOSTS, script);
+  }
+
+  static void onEach(List<String> hosts, String script) {
+    try (ExecutorService threads = Executors.newFixedThreadPool(hosts.size())) {
+      Parallel.map(threads, hosts.stream(), host -> run(host, script));
+    }
+  }
+
+  /** Cuts the power of these hosts at the same time. */
+  static void powerOff(List<String> hosts) {
+    log("off " + String.join(" ", hosts));
+    try (ExecutorService threads = Executors.newFixedThreadPool(hosts.size())) {
+      Parallel.map(threads, hosts.stream(), host -> execute(command("off", host)).mustSucceed());
     }
   }
 
   static void copyToBoth(Path file) {
-    HOSTS.forEach(host -> control("put", host, file.toString()));
+    copyTo(HOSTS, file);
+  }
+
+  static void copyTo(List<String> hosts, Path file) {
+    hosts.forEach(host -> control("put", host, file.toString()));
   }
 
   static List<String> command(String... arguments) {
@@ -147,7 +168,7 @@ final class VmLab {
 
   /** Saves the journals of all boots, which are lost with the disks when the lab is removed. */
   static void saveJournals() throws IOException {
-    for (String host : HOSTS) {
+    for (String host : poweredGuests()) {
       Files.writeString(DIRECTORY.resolve(host + ".journal"), attempt(host, "journalctl").text());
     }
   }
@@ -155,7 +176,7 @@ final class VmLab {
   private static String diagnostics() {
     String script =
         "systemctl --failed; journalctl -n 120 -t heartbeat -t dopd -t kernel -t systemd";
-    return HOSTS.stream()
+    return poweredGuests().stream()
         .map(host -> "--- " + host + "\n" + attempt(host, script).text())
         .collect(Collectors.joining("\n"));
   }
