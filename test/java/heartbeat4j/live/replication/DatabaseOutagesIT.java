@@ -21,7 +21,7 @@ class DatabaseOutagesIT extends SharedDatabaseLab {
       "curl -s http://127.0.0.1:9694/metrics | grep '^heartbeat_database'";
 
   DatabaseOutagesIT() {
-    super(Carol.WITNESS);
+    super(Carol.WITNESS, "metrics 127.0.0.1:9694");
   }
 
   @Test

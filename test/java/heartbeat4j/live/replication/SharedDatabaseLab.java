@@ -73,11 +73,13 @@ abstract class SharedDatabaseLab {
   DatabaseLab cluster;
   RowClient client;
   private final DatabaseLab.Carol carol;
+  private final String[] haCfLines;
   private final List<String> wrongOutputs = new ArrayList<>();
   private String testName = "";
 
-  SharedDatabaseLab(DatabaseLab.Carol carol) {
+  SharedDatabaseLab(DatabaseLab.Carol carol, String... haCfLines) {
     this.carol = carol;
+    this.haCfLines = haCfLines;
   }
 
   @BeforeEach
@@ -85,7 +87,7 @@ abstract class SharedDatabaseLab {
     testName = test.getTestMethod().orElseThrow().getName();
     wrongOutputs.clear();
     if (cluster == null) {
-      cluster = DatabaseLab.replicated(carol, "metrics 127.0.0.1:9694");
+      cluster = DatabaseLab.replicated(carol, haCfLines);
       client = RowClient.start(cluster);
     }
     print("begins: " + test.getDisplayName());
