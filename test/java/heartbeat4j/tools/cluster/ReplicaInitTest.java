@@ -80,7 +80,7 @@ class ReplicaInitTest {
     for (Host host : cluster.running()) {
       assertTrue(host.loaded.get("haresources").endsWith(GROUP + " " + RESOURCE + "\n"));
       assertTrue(
-          host.loaded.get("ha.cf").endsWith("\nmonitor " + RESOURCE + " interval=1s timeout=5s\n"));
+          host.loaded.get("ha.cf").endsWith("\nmonitor " + RESOURCE + " interval=2s timeout=4s\n"));
     }
     assertEquals(alice.postgresql.password, bob.postgresql.password);
     assertFalse(cluster.output.toString().contains(alice.postgresql.password.orElseThrow()));
@@ -409,7 +409,7 @@ class ReplicaInitTest {
     init();
     changeRecord(it -> it.withReplica(Optional.of(BOB), 0));
     alice.replace("haresources", " " + RESOURCE, "");
-    alice.replace("ha.cf", "monitor " + RESOURCE + " interval=1s timeout=5s", "");
+    alice.replace("ha.cf", "monitor " + RESOURCE + " interval=2s timeout=4s", "");
     apply();
     alice.replace("haresources", GROUP, GROUP + " " + RESOURCE);
 
