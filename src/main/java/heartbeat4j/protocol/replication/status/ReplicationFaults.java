@@ -55,7 +55,7 @@ final class ReplicationFaults {
             Code.RECORD_INCOMPLETE,
             node,
             "%s is online, but sends no replication reports",
-            "upgrade %s if it runs a release before 4.4.0; otherwise run ha apply");
+            "if it lasts, run ha apply, or upgrade %s if it runs a release before 4.4.0");
       }
     }
   }
