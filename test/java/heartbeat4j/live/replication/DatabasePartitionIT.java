@@ -98,7 +98,7 @@ class DatabasePartitionIT extends SharedDatabaseLab {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"witness", "replica", "primary"})
+  @ValueSource(strings = {"replica", "primary", "witness"})
   @Order(4)
   void recordChangesWithoutAMemberWhoseStateDirectoryHangsOrIsFull(String role) {
     LabHost host = hostOf(role);
