@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -28,6 +29,9 @@ public final class DatabaseLab implements AutoCloseable {
   public static final String UNIT = "postgresql@" + VERSION + "-main";
   public static final String DATA_DIRECTORY = "/var/lib/postgresql/" + VERSION + "/main";
   public static final String CONFIG_DIRECTORY = "/etc/postgresql/" + VERSION + "/main";
+
+  /** A rewind flushes every file twice, which has taken a minute on an overloaded machine. */
+  private static final Duration RECOVERY_TIME_MAX = Duration.ofMinutes(4);
 
   private static final Path PACKAGED_UNIT = Path.of("/lib/systemd/system/postgresql@.service");
 
@@ -201,8 +205,10 @@ public final class DatabaseLab implements AutoCloseable {
 
   /** Waits until every host reports OK, so that a failover would lose nothing. */
   public void awaitOk() {
-    await(
+    Await.until(
         "the status is OK",
+        RECOVERY_TIME_MAX,
+        this::diagnostics,
         () -> lab.hosts().stream().allMatch(it -> it.command("ha", "status").exit() == 0));
   }
 
