@@ -44,7 +44,11 @@ final class LoadConnection implements AutoCloseable {
       byte[] parameters = "user\0postgres\0\0".getBytes(UTF_8);
       int length = 2 * Integer.BYTES + parameters.length;
       connection.exchange(
-          ByteBuffer.allocate(length).putInt(length).putInt(PROTOCOL_VERSION).put(parameters));
+          ByteBuffer.allocate(length)
+              .putInt(length)
+              .putInt(PROTOCOL_VERSION)
+              .put(parameters)
+              .array());
       return connection;
     } catch (IOException e) {
       socket.close();
@@ -60,11 +64,12 @@ final class LoadConnection implements AutoCloseable {
   int execute(String sql) throws IOException {
     byte[] text = (sql + "\0").getBytes(UTF_8);
     int length = Integer.BYTES + text.length;
-    return exchange(ByteBuffer.allocate(1 + length).put((byte) 'Q').putInt(length).put(text));
+    return exchange(
+        ByteBuffer.allocate(1 + length).put((byte) 'Q').putInt(length).put(text).array());
   }
 
-  private int exchange(ByteBuffer request) throws IOException {
-    socket.getOutputStream().write(request.array());
+  private int exchange(byte[] request) throws IOException {
+    socket.getOutputStream().write(request);
     int rows = 0;
     while (true) {
       byte type = awaitMessageType();
