@@ -1,5 +1,6 @@
 package heartbeat4j.live.replication;
 
+import heartbeat4j.linux.database.PostgresqlSetup;
 import heartbeat4j.live.daemon.SystemdIT;
 import heartbeat4j.live.lab.Await;
 import heartbeat4j.live.lab.Lab;
@@ -23,7 +24,7 @@ import java.util.function.Consumer;
  */
 public final class DatabaseLab implements AutoCloseable {
   public static final String VIP = "198.51.100.100";
-  public static final String VERSION = System.getProperty("postgresql.version", "15");
+  public static final String VERSION = System.getProperty("postgresql.version", newestVersion());
   public static final String DATABASE = "postgresql::" + VERSION + "/main";
   public static final String RESOURCE = "primary::" + DATABASE;
   public static final String UNIT = "postgresql@" + VERSION + "-main";
@@ -82,13 +83,25 @@ public final class DatabaseLab implements AutoCloseable {
   private DatabaseLab(Carol role) {
     LabSsh.need();
     LabCondition.need(
-        Files.isExecutable(Path.of("/usr/lib/postgresql", VERSION, "bin/postgres")),
-        "PostgreSQL is missing; apt-get install postgresql-" + VERSION);
+        isInstalled(VERSION), "PostgreSQL is missing; apt-get install postgresql-" + VERSION);
     this.role = role;
     lab = Lab.withSystemd(Pair.BOTH_HEARTBEAT4J, "alice", "bob", "carol");
     alice = lab.host("alice");
     bob = lab.host("bob");
     carol = lab.host("carol");
+  }
+
+  /** The newest server that is installed, or the oldest supported one, for the remedy. */
+  private static String newestVersion() {
+    int version = 30;
+    while (version > PostgresqlSetup.VERSION_MIN && !isInstalled(Integer.toString(version))) {
+      version--;
+    }
+    return Integer.toString(version);
+  }
+
+  private static boolean isInstalled(String version) {
+    return Files.isExecutable(Path.of("/usr/lib/postgresql", version, "bin/postgres"));
   }
 
   /** Hosts on which the packages have just been installed; heartbeat has no configuration. */
