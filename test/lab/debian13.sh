@@ -21,7 +21,7 @@ guest_address=198.51.100.6
 common_packages='systemd-sysv iproute2 iputils-arping iputils-ping nftables procps openssh-server
     openjdk-25-jre-headless'
 amd64_packages="$common_packages heartbeat cluster-glue resource-agents curl kmod logrotate man-db
-    nginx sudo tcpdump"
+    nginx postgresql sudo tcpdump"
 arm64_packages="$common_packages linux-image-cloud-arm64 mawk"
 
 die() {

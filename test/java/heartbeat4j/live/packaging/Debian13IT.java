@@ -9,6 +9,7 @@ import heartbeat4j.live.lab.LabTest;
 import heartbeat4j.live.lab.Program;
 import heartbeat4j.live.lab.Shell;
 import heartbeat4j.live.manual.ManualIT;
+import heartbeat4j.live.replication.DatabaseFailoverIT;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -33,7 +34,7 @@ import org.junit.platform.launcher.listeners.TestExecutionSummary;
 
 /**
  * Runs live tests unchanged in a JVM whose root file system is Debian 13, so that their hosts have
- * its systemd, resource agents and Heartbeat 3.
+ * its systemd, resource agents, PostgreSQL and Heartbeat 3.
  */
 @LabTest
 @Tag("release")
@@ -42,7 +43,13 @@ class Debian13IT {
   private static final int RUN_MINUTES_MAX = 30;
 
   @ParameterizedTest
-  @ValueSource(classes = {PackageReplacementIT.class, ManualIT.class, PackageIT.class})
+  @ValueSource(
+      classes = {
+        PackageReplacementIT.class,
+        ManualIT.class,
+        PackageIT.class,
+        DatabaseFailoverIT.class
+      })
   @Execution(ExecutionMode.SAME_THREAD)
   @Timeout(value = RUN_MINUTES_MAX + 1, unit = TimeUnit.MINUTES)
   void liveTestPasses(Class<?> test) throws IOException {
