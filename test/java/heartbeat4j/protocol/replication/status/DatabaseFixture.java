@@ -49,6 +49,7 @@ public final class DatabaseFixture {
   private final Map<NodeName, String> details = new TreeMap<>();
   private final Set<NodeName> dead = new TreeSet<>();
   private final Set<NodeName> blank = new TreeSet<>();
+  private final Set<NodeName> emptied = new TreeSet<>();
   private final Set<NodeName> ineligible = new TreeSet<>();
   private final SortedSet<NodeName> incomplete = new TreeSet<>();
   private final StatusEditor editor = new StatusEditor();
@@ -75,6 +76,11 @@ public final class DatabaseFixture {
     conditions.put(node, condition);
     details.put(node, detail);
     return this;
+  }
+
+  DatabaseFixture emptied(NodeName node) {
+    emptied.add(node);
+    return report(node, ServerCondition.NEEDS_COPY, "its data directory is empty");
   }
 
   public DatabaseFixture lagging(long bytes) {
@@ -218,7 +224,7 @@ public final class DatabaseFixture {
         conditions.get(node),
         details.getOrDefault(node, ""),
         Optional.of(isEligible(node)),
-        dataNodes.contains(node) ? SECURED : LogPosition.NONE,
+        dataNodes.contains(node) && !emptied.contains(node) ? SECURED : LogPosition.NONE,
         lags);
   }
 }

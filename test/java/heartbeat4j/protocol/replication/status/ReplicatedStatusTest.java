@@ -231,6 +231,18 @@ class ReplicatedStatusTest {
   }
 
   @Test
+  void outageSuggestsNoLossOnANodeWithoutData() {
+    cluster.dead(ALICE).unowned().emptied(BOB);
+
+    assertProblems(
+        """
+        critical group_not_running: group 192.0.2.10 runs nowhere: every commit is on alice and \
+        bob, but alice is dead and bob cannot become primary (its data directory is empty)
+          start alice, or repair the database on bob
+        """);
+  }
+
+  @Test
   void standbyOfTheOnlyNamedNodeIsNoReasonToAcceptALoss() {
     cluster.withoutReplica().unowned().report(ALICE, ServerCondition.STOPPED, "");
     cluster

@@ -131,7 +131,7 @@ record StartObstacles(DatabaseFacts facts) {
   /** Suggests the node of the present history whose log ends last. */
   private String describeAcceptingLoss(ReplicationRecord record) {
     return facts.view().settings().dataNodes().stream()
-        .filter(it -> facts.reportOf(it).isPresent())
+        .filter(it -> facts.reportOf(it).isPresent() && !lacksUsableData(it, record))
         .max(
             Comparator.comparing((NodeName it) -> record.lineage().nodes().contains(it))
                 .thenComparing(
@@ -144,5 +144,12 @@ record StartObstacles(DatabaseFacts facts) {
                         facts.name(),
                         it))
         .orElse("");
+  }
+
+  /** A replica whose data is empty, damaged or another database's reports no position. */
+  private boolean lacksUsableData(NodeName node, ReplicationRecord record) {
+    return !node.equals(record.primary())
+        && facts.stateOf(node) == State.NEEDS_COPY
+        && facts.reportOf(node).orElseThrow().secured().equals(LogPosition.NONE);
   }
 }
