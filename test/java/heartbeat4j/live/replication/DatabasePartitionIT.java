@@ -40,7 +40,7 @@ class DatabasePartitionIT extends SharedDatabaseLab {
         () ->
             client.sentSince(since).stream()
                 .noneMatch(it -> it.address().equals(former.address())));
-    former.resume();
+    // No repair follows, because the watchdog of systemd kills the daemon and restarts it.
   }
 
   @Test

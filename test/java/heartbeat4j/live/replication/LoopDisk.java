@@ -42,12 +42,21 @@ final class LoopDisk implements AutoCloseable {
     frozen = false;
   }
 
+  /** A large write fails while there is still room for small files. */
   void fill() {
-    sh(host, "mountpoint -q %s; ! cat /dev/zero >%1$s/filler".formatted(directory));
+    sh(
+        host,
+        """
+        mountpoint -q %1$s
+        cat /dev/zero >%1$s/filler || sync -f %1$s
+        n=0
+        while head -c 512 /dev/zero >%1$s/filler$n; do n=$((n + 1)); done
+        """
+            .formatted(directory));
   }
 
   void free() {
-    sh(host, "rm %s/filler".formatted(directory));
+    sh(host, "rm %s/filler*".formatted(directory));
   }
 
   @Override
