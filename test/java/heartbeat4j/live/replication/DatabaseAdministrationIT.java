@@ -17,6 +17,9 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 /** Administration of the cluster and of PostgreSQL, while clients write. */
 @ResourceLock(SharedDatabaseLab.THIRD_LAB)
 class DatabaseAdministrationIT extends SharedDatabaseLab {
+  private static final String SYNCHRONOUS_CLIENT =
+      "select application_name from pg_stat_replication where sync_state = 'sync'";
+
   DatabaseAdministrationIT() {
     super(Carol.WITNESS);
   }
@@ -110,7 +113,7 @@ class DatabaseAdministrationIT extends SharedDatabaseLab {
 
     cluster.await(
         "PostgreSQL shows the replica as synchronous",
-        () -> localSql(primary, "select sync_state from pg_stat_replication").equals("sync"));
+        () -> !localSql(primary, SYNCHRONOUS_CLIENT).isEmpty());
     assertHoldsFor(
         REACTION_TIME,
         "the record names no replica",
@@ -139,7 +142,7 @@ class DatabaseAdministrationIT extends SharedDatabaseLab {
   void replicaIsNotRecordedWhileAnotherClientUsesItsName() {
     LabHost primary = primary();
     LabHost replica = replica();
-    String name = localSql(primary, "select application_name from pg_stat_replication");
+    String name = localSql(primary, SYNCHRONOUS_CLIENT);
     sh(primary, "install -d -o postgres /run/archive");
 
     primary.runInBackground(
