@@ -48,6 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.io.TempDirFactory;
 
 /** The driver and the setup with two real servers on a loopback address. */
+@Tag("services")
 class PostgresqlDriverIT {
   private static final int SIGSTOP = 19;
 
@@ -434,7 +435,6 @@ class PostgresqlDriverIT {
   }
 
   @Test
-  @Tag("services")
   void manyCrashesUnderLoadLoseNoSecuredPosition() throws IOException {
     crashRepeatedly(Integer.getInteger("postgresql.rounds", 40), System.nanoTime());
   }

@@ -27,10 +27,12 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The driver with real servers, after ill-timed crashes and an operator's changes. */
+@Tag("services")
 class PostgresqlSafetyIT {
   @TempDir static Path shared;
 

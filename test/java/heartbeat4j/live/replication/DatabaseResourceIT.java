@@ -11,10 +11,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.live.lab.LabHost;
 import heartbeat4j.live.lab.LabTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A replicated database across restarts of the daemon, reloads and maintenance. */
 @LabTest
+@Tag("services")
 class DatabaseResourceIT {
   private static final String STARTED_AT = "select pg_postmaster_start_time()";
 
