@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import heartbeat4j.SkippedTests;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -123,6 +124,7 @@ class ProtocolModelTest {
   }
 
   @ParameterizedTest
+  @Tag(SkippedTests.ON_REQUEST)
   @EnabledIfSystemProperty(named = "model.large", matches = "true")
   @CsvSource({
     "register.pml, BALLOTS=4 WIPE, 11859372",
