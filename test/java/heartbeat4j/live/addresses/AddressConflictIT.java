@@ -273,6 +273,8 @@ class AddressConflictIT {
       cluster.primary.silence("eth1");
       cluster.lab.await(
           "secondary waits", () -> log(cluster.secondary).contains("for its release"));
+      // An owner that has noticed no gap in its peer's heartbeats would give up the group.
+      cluster.primary.awaitLog("node secondary: is dead");
 
       cluster.primary.heal("eth1");
 
