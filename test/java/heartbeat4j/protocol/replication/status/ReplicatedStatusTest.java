@@ -192,6 +192,17 @@ class ReplicatedStatusTest {
   }
 
   @Test
+  void primaryWithAnOlderRecordIsNotToldToWaitForItself() {
+    cluster.incomplete(ALICE);
+
+    assertProblems(
+        """
+        warning record_incomplete: the replication record is not up to date on alice
+          check the state directory and log of alice
+        """);
+  }
+
+  @Test
   void unconfirmedRecordPromisesNothing() {
     cluster.unconfirmed().dead(CAROL);
 

@@ -189,11 +189,15 @@ final class ReplicationFaults {
     if (lacking.isEmpty()) {
       return;
     }
-    String nextStep =
-        running
-            ? "wait for %s to send it; if it lasts, check the state directory and log of %s"
-                .formatted(record.primary(), join(lacking))
-            : "start the database, whose primary sends it; until then, replace no member";
+    String check = "check the state directory and log of " + join(lacking);
+    String nextStep;
+    if (!running) {
+      nextStep = "start the database, whose primary sends it; until then, replace no member";
+    } else if (lacking.contains(record.primary())) {
+      nextStep = check;
+    } else {
+      nextStep = "wait for %s to send it; if it lasts, %s".formatted(record.primary(), check);
+    }
     String reason = "the replication record is not up to date on " + join(lacking);
     found.add(new Diagnosis(Code.RECORD_INCOMPLETE, reason, nextStep));
   }
