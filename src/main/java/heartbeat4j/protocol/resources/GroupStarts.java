@@ -139,7 +139,6 @@ final class GroupStarts {
     cancelled = false;
     line.setAddressesWithdrawn(false);
     monitors.setResources(line.current().resources());
-    monitors.suspend();
     runState.transitionTo(GroupState.STARTING, reason);
     select(addition);
     checkStatusFrom(0);
@@ -148,6 +147,7 @@ final class GroupStarts {
   private void select(List<Resource> addition) {
     added = addition;
     scope = added.isEmpty() ? line.indexesDownTo(0).reversed() : line.indexesAffectedBy(added);
+    monitors.suspend(scope);
   }
 
   /** Checks the status of the next batch; ends the start if there is none. */

@@ -58,10 +58,10 @@ final class MonitoredService {
    */
   record Outcome(ResourceStatus status, String symptom, String detail, FailureCause cause) {}
 
-  private final int index;
   private final Resource resource;
   private final Monitor monitor;
   private final Monitor.Method method;
+  private int index;
   private Moment nextCheckAt = Moment.NEVER;
 
   /**
@@ -115,6 +115,11 @@ final class MonitoredService {
     return index;
   }
 
+  /** A reload may add or remove resources to its left. */
+  void setIndex(int changed) {
+    index = changed;
+  }
+
   Resource resource() {
     return resource;
   }
@@ -141,7 +146,7 @@ final class MonitoredService {
 
   /** Whether resource and rule are the same, so that a reload may keep this state. */
   boolean isEquivalentTo(MonitoredService other) {
-    return index == other.index && resource.equals(other.resource) && monitor.equals(other.monitor);
+    return resource.equals(other.resource) && monitor.equals(other.monitor);
   }
 
   // ---- input ----

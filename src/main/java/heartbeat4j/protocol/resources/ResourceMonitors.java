@@ -62,8 +62,14 @@ final class ResourceMonitors {
     for (int i = 0; i < resources.size(); i++) {
       Optional<Monitor> monitor = Monitor.ruleFor(group, resources.get(i), rules);
       if (monitor.isPresent()) {
-        var service = new MonitoredService(i, resources.get(i), monitor.get());
-        next.add(services.stream().filter(service::isEquivalentTo).findFirst().orElse(service));
+        var created = new MonitoredService(i, resources.get(i), monitor.get());
+        MonitoredService service =
+            services.stream()
+                .filter(it -> it.isEquivalentTo(created) && !next.contains(it))
+                .findFirst()
+                .orElse(created);
+        service.setIndex(i);
+        next.add(service);
       }
     }
     services = List.copyOf(next);
@@ -180,11 +186,16 @@ final class ResourceMonitors {
     return services.stream().filter(service -> service.needsRestart(now)).findFirst();
   }
 
-  /** Suspends monitoring while the whole group is checked and started. */
-  void suspend() {
+  /**
+   * Suspends the monitors of the resources that a start checks. The others keep their failed
+   * checks, so that adding a resource to the group delays no restart.
+   */
+  void suspend(List<Integer> indexes) {
     cleared = false;
     resetByMaintenance = false;
-    services.forEach(MonitoredService::suspendMonitoring);
+    services.stream()
+        .filter(service -> indexes.contains(service.index()))
+        .forEach(MonitoredService::suspendMonitoring);
   }
 
   /**
@@ -219,7 +230,7 @@ final class ResourceMonitors {
    * unconfirmed until their next check, so that an outage does not appear to have ended.
    */
   void resetAfterMaintenance(Moment now) {
-    suspend();
+    suspend(services.stream().map(MonitoredService::index).toList());
     if (unhealthyReason().isPresent()) {
       clearFailures("it was found running after maintenance");
     }
