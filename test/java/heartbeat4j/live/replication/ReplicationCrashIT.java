@@ -110,6 +110,7 @@ class ReplicationCrashIT extends SharedDatabaseLab {
   @EnumSource
   @Order(4)
   void formerPrimaryCrashesDuringItsRewind(Crash crash) {
+    setOptions("timeout=60");
     List<Function<LabHost, BooleanSupplier>> steps =
         List.of(
             host -> newLine(host, "ha-log", REWIND_BEGINS),
@@ -120,8 +121,7 @@ class ReplicationCrashIT extends SharedDatabaseLab {
                         && !host.namespaces().has(MARKER));
     for (var step : steps) {
       LabHost former = primary();
-      blockReplication(former, replica());
-      localSql(former, "set synchronous_commit = local; create table diverged ()");
+      createTableThatTheReplicaLacks(former, replica());
       former.powerCut();
       client.awaitCommit();
       cluster.powerOnWithoutHeartbeat(former);

@@ -211,6 +211,18 @@ abstract class SharedDatabaseLab {
             .formatted(replica.address()));
   }
 
+  /**
+   * Commits the table "diverged" without waiting for the replica. The table is large, because the
+   * primary still sends one TCP window of its log after the replica's packets are dropped.
+   */
+  static void createTableThatTheReplicaLacks(LabHost primary, LabHost replica) {
+    blockReplication(primary, replica);
+    localSql(
+        primary,
+        "set synchronous_commit = local;"
+            + " create table diverged as select generate_series(1, 50000)");
+  }
+
   static void unblockReplication(LabHost primary) {
     sh(primary, "nft delete table inet blocked");
   }

@@ -92,11 +92,7 @@ class ThreeDataNodesIT extends SharedDatabaseLab {
   private void failOverBehind(LabHost ahead) {
     LabHost primary = primary();
     LabHost next = replica();
-    blockReplication(primary, next);
-    localSql(
-        primary,
-        "set synchronous_commit = local;"
-            + " create table diverged as select generate_series(1, 50000)");
+    createTableThatTheReplicaLacks(primary, next);
     cluster.await(
         "the asynchronous replica has the table",
         () -> !localSql(ahead, "select to_regclass('diverged')").isEmpty());
