@@ -39,6 +39,9 @@ class StatusIT {
 
       cluster.primary.powerCut();
       cluster.awaitAll(survivor);
+      cluster.lab.await(
+          "a check has confirmed the start",
+          () -> status(survivor).text().contains("2 of 2 groups started"));
 
       assertFailedOver(survivor);
       assertFailedServiceIsReported(cluster.lab, survivor);
