@@ -44,14 +44,24 @@ public final class MajoritySafety {
       return;
     }
     require(
-        machine
-            .loadedFile()
-            .map(it -> it.owners().contains(machine.name()))
-            .orElse(!world.clusterSetup().isWitness(machine.index())),
+        !isWitness(machine) || keepsGroupUntilOthersAgree(machine, group),
         "%s is a witness and starts %s",
         machine.name(),
         group);
     requireMajority(machine, group);
+  }
+
+  private boolean isWitness(Machine machine) {
+    return machine
+        .loadedFile()
+        .map(it -> !it.owners().contains(machine.name()))
+        .orElse(world.clusterSetup().isWitness(machine.index()));
+  }
+
+  /** Until then, its monitors still restart the services of a group that it runs. */
+  private static boolean keepsGroupUntilOthersAgree(Machine machine, GroupName group) {
+    return machine.scripts().runsAny(group)
+        && machine.members().lists().stream().anyMatch(it -> it.mayOwnGroups(machine.name()));
   }
 
   private void requireMajority(Machine machine, GroupName group) {

@@ -6,10 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.protocol.model.policy.Failback;
 import heartbeat4j.protocol.model.policy.GroupMoves;
+import heartbeat4j.protocol.model.policy.MemberList;
 import heartbeat4j.protocol.model.policy.Timing;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.resource.Verb;
+import heartbeat4j.protocol.model.step.MemberState;
 import heartbeat4j.protocol.wire.auth.Method;
 import heartbeat4j.sim.sabotage.Sabotage;
 import heartbeat4j.sim.world.ClusterFile;
@@ -25,6 +27,8 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -317,7 +321,32 @@ class VerifierTest {
     assertViolation("carol is a witness", () -> acquire(carol));
   }
 
+  @Test
+  void startOfAnotherGroupOnANodeThatIsBecomingAWitnessIsAViolation() {
+    begin(world(1));
+    carol.storeMembers(withoutWitness());
+
+    assertViolation("carol is a witness", () -> acquire(carol));
+  }
+
+  @Test
+  void restartOnAWitnessIsAllowedOnlyUntilTheOthersHaveAgreed() {
+    begin(world(1));
+    carol.scripts().startGroupByHand(WEB.name());
+    assertViolation("carol is a witness", () -> launchScript(carol, Verb.START));
+
+    carol.storeMembers(withoutWitness());
+
+    assertDoesNotThrow(() -> launchScript(carol, Verb.START));
+  }
+
   // ---- helpers ----
+
+  private MemberState withoutWitness() {
+    MemberList former =
+        new MemberList(new TreeSet<>(world.clusterSetup().names()), new TreeSet<>(), true);
+    return new MemberState(List.of(former), new TreeSet<>(), new TreeMap<>(), new TreeSet<>());
+  }
 
   /** Advances time; the given machines exchange a heartbeat every second. */
   private void runFor(int seconds, Machine... together) {
