@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.policy.Failback;
-import heartbeat4j.protocol.model.policy.Monitor;
 import heartbeat4j.protocol.replication.model.ReplicationMessage;
 import heartbeat4j.protocol.replication.model.ReplicationRequest;
 import heartbeat4j.protocol.replication.model.Requirement;
@@ -22,7 +21,6 @@ import heartbeat4j.sim.world.Faults;
 import heartbeat4j.sim.world.Machine;
 import heartbeat4j.sim.world.Verdicts;
 import heartbeat4j.sim.world.World;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -59,12 +57,7 @@ class DatabaseFailureTest {
 
   @BeforeEach
   void startCluster() {
-    Duration interval = Duration.ofSeconds(2);
-    world
-        .checks()
-        .monitor(
-            List.of(
-                new Monitor(ReplicatedGroup.NAME, Optional.empty(), interval, interval, 2, 1, 2)));
+    world.checks().monitor(List.of(ReplicatedGroup.MONITOR));
     world.machines().forEach(Machine::start);
     requireProtectedOn(alice);
   }

@@ -4,6 +4,7 @@ import heartbeat4j.config.model.DatabaseResource;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.policy.Check;
 import heartbeat4j.protocol.model.policy.HealthRules;
+import heartbeat4j.protocol.model.policy.Monitor;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.resource.Resource;
@@ -14,6 +15,7 @@ import heartbeat4j.sim.world.Machine;
 import heartbeat4j.sim.world.ResourceSlot;
 import heartbeat4j.sim.world.SimulatedScheduler;
 import heartbeat4j.sim.world.World;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -35,6 +37,10 @@ public final class ReplicatedGroup implements Surroundings {
           OptionalInt.empty(),
           List.of(NAME),
           /* required= */ true);
+
+  /** Restarts a crashed server twice, and then moves the group. */
+  public static final Monitor MONITOR =
+      new Monitor(NAME, Optional.empty(), Duration.ofSeconds(2), Duration.ofSeconds(2), 2, 1, 2);
 
   private final World world;
   private final SimulatedDatabase database;

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import heartbeat4j.protocol.model.AdminSetting;
 import heartbeat4j.protocol.model.Holdings;
 import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.policy.Monitor;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.Verb;
 import heartbeat4j.protocol.model.status.MemberObstacle.Kind;
@@ -15,6 +16,7 @@ import heartbeat4j.protocol.model.step.Event.OperatorCommand;
 import heartbeat4j.sim.faults.Cuts;
 import heartbeat4j.sim.world.Machine;
 import heartbeat4j.sim.world.Operation;
+import heartbeat4j.sim.world.SimulatedScripts.InjectedFailure;
 import heartbeat4j.sim.world.Time;
 import heartbeat4j.sim.world.World;
 import java.time.Duration;
@@ -264,6 +266,27 @@ class MemberProcedureTest extends AbstractEditedClusterTest {
     load("alice bob fence", "bob", "alice");
 
     assertEquals(Optional.empty(), cluster.unmetCondition(parse("alice bob fence")));
+    assertEquals(List.of(), operations);
+  }
+
+  @Test
+  void monitorThatHangsDuringAMemberChangeOverlapsNoScriptAndStopsNothing() {
+    start("alice bob carol fence", DISK);
+    Duration interval = Duration.ofSeconds(1);
+    Duration timeout = Duration.ofSeconds(60);
+    Monitor monitor = new Monitor(DISK.name(), Optional.empty(), interval, timeout, 1, 1, 1);
+    cluster.world().checks().monitor(List.of(monitor));
+    reload("alice bob carol fence", "alice");
+    load("alice bob carol dave fence", "dave");
+    cluster
+        .machine("alice")
+        .scripts()
+        .injectFailure("web", Verb.STATUS, new InjectedFailure(1, true));
+    cluster.run(3);
+
+    load("alice bob carol dave fence", "alice", "bob", "carol");
+
+    assertEquals(Optional.empty(), cluster.unmetCondition(parse("alice bob carol dave fence")));
     assertEquals(List.of(), operations);
   }
 

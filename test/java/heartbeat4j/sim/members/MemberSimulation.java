@@ -85,6 +85,9 @@ final class MemberSimulation {
     cluster = new EditedCluster(random, faults, target(), lines(), sabotage, transcript);
     world = cluster.world();
     world.repairStatusScripts();
+    if (hasDatabase) {
+      world.checks().monitor(List.of(ReplicatedGroup.MONITOR));
+    }
     if (spec.has(RunFeature.UNICAST)) {
       world.network().useUnicast();
     }
@@ -438,13 +441,6 @@ final class MemberSimulation {
   private void followStatus(int round) {
     updateOff();
     for (Machine machine : cluster.machines(target())) {
-      // These clusters have no monitor that would restart a crashed server.
-      if (hasDatabase
-          && machine.scripts().runsAny(ReplicatedGroup.NAME)
-          && machine.scripts().hasCrashedSince(ReplicatedGroup.NAME, 0)) {
-        world.trace(machine.name(), "IS REBOOTED by the operator");
-        machine.powerCut();
-      }
       chaos.start(machine);
       if (!machine.loadedFile().equals(machine.file()) && round % 3 < 2) {
         machine.reloadFiles();

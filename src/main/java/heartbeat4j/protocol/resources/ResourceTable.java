@@ -45,6 +45,7 @@ public final class ResourceTable implements LocalResources {
   private final Outbox outbox;
   private final SharedResources shared;
   private final SharedRestarts sharedRestarts = new SharedRestarts(runners);
+  private final InheritedCalls inheritedCalls;
   private final StrayChecks strayChecks;
   private final ResourceRecords records;
   private Predicate<GroupName> isolatedGroups = _ -> false;
@@ -64,8 +65,9 @@ public final class ResourceTable implements LocalResources {
     this.policy = policy;
     this.outbox = outbox;
     this.records = new ResourceRecords(policy.get().limits(), outbox);
-    this.shared = new SharedResources(runners, records, sharedRestarts, outbox);
-    this.strayChecks = new StrayChecks(outbox, shared::submitScript);
+    this.shared = new SharedResources(runners, records, sharedRestarts, this::launch, outbox);
+    this.inheritedCalls = new InheritedCalls(outbox, shared::submitScript);
+    this.strayChecks = new StrayChecks(outbox, inheritedCalls::runAfterAbortingOverlap);
     this.regrouping = new Regrouping(policy, runners, exclusion, records);
     for (Group group : leftRunning) {
       addRunner(group, /* leftRunning= */ true);
@@ -97,6 +99,10 @@ public final class ResourceTable implements LocalResources {
   private void submitScript(Action.RunScript call) {
     jobs.put(call.job(), call);
     strayChecks.runAfterAbortingOverlap(call);
+  }
+
+  private void launch(Action.RunScript call) {
+    inheritedCalls.launch(call);
   }
 
   /** Applies to new jobs; running ones are not affected. */
@@ -286,6 +292,7 @@ public final class ResourceTable implements LocalResources {
    */
   public void continueFrom(ResourceTable previous) {
     lastJob = previous.lastJob;
+    inheritedCalls.continueFrom(previous.inheritedCalls);
     strayChecks.continueFrom(previous.strayChecks);
     records.continueFrom(previous.records);
   }
@@ -415,6 +422,7 @@ public final class ResourceTable implements LocalResources {
 
   void onJobFinished(Moment now, JobId job, ScriptResult result) {
     check(job.number() <= lastJob, "job %d was never started", job.number());
+    inheritedCalls.onJobFinished(job);
     if (strayChecks.isRunning(job)) {
       strayChecks.onCheckFinished(now, result);
     } else if (jobs.containsKey(job)) {

@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Reference counting for resources that several groups on this node use. Calls for one resource run
@@ -28,6 +29,7 @@ final class SharedResources {
   private final Map<GroupName, GroupRunner> runners;
   private final ResourceRecords records;
   private final SharedRestarts restarts;
+  private final Consumer<Action.RunScript> launcher;
   private final Outbox outbox;
 
   /** The calls that wait for another group's call of the same resource; one per group at most. */
@@ -42,10 +44,12 @@ final class SharedResources {
       Map<GroupName, GroupRunner> runners,
       ResourceRecords records,
       SharedRestarts restarts,
+      Consumer<Action.RunScript> launcher,
       Outbox outbox) {
     this.runners = runners;
     this.records = records;
     this.restarts = restarts;
+    this.launcher = launcher;
     this.outbox = outbox;
   }
 
@@ -59,12 +63,12 @@ final class SharedResources {
       addressStops.computeIfAbsent(resource.key().what(), _ -> new ArrayList<>()).add(call);
     }
     if (address || isStateless(resource)) {
-      outbox.add(call);
+      launcher.accept(call);
     } else if (records.of(resource).job().isPresent()) {
       waiting.add(call);
     } else if (!trySkip(call)) {
       records.of(resource).setJob(Optional.of(call));
-      outbox.add(call);
+      launcher.accept(call);
     }
   }
 
