@@ -134,7 +134,6 @@ final class AuxiliaryServices {
   void applyConfiguration(Configuration old) {
     Configuration current = context.configuration();
     watchdog.feed();
-    systemd.limitWatchdogToDeadtime(context.configuration().timing().deadtime());
     if (joined) {
       if (!current.fencing().equals(old.fencing())) {
         fencer.onDeviceChanged();

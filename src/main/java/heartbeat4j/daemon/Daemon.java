@@ -40,6 +40,7 @@ import heartbeat4j.protocol.resources.address.AddressEvent;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -138,7 +139,6 @@ public final class Daemon {
     if (process.systemd().notifyReady() instanceof Outcome.Failed(String reason)) {
       process.log(WARN, reason);
     }
-    process.systemd().limitWatchdogToDeadtime(configuration.timing().deadtime());
     Engine engine =
         Engine.create(
             context.now(),
@@ -211,7 +211,10 @@ public final class Daemon {
             components.auxiliaryServices().watchdog()::feed,
             () -> {
               Moment now = context.now();
-              priority.update(now, engine.config().policy().timing().deadtime());
+              Duration deadtime = engine.config().policy().timing().deadtime();
+              priority.update(now, deadtime);
+              // Not earlier: on a busy host, the engine's first step may take longer than that.
+              process.systemd().limitWatchdogToDeadtime(deadtime);
               process.systemd().pingWatchdog(now, reason -> process.log(WARN, reason));
               components.sampleGroupPlacements(engine);
               components.replication().observe(core);

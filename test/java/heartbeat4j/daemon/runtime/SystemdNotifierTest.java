@@ -74,6 +74,13 @@ class SystemdNotifierTest {
   }
 
   @Test
+  void deviceThatIsOpenedDuringTheStartDoesNotShortenTheUnitsTimeout() {
+    notifier(WATCHDOG_ENVIRONMENT).setWatchdogDeviceTimeout(Duration.ofSeconds(1));
+
+    assertEquals(List.of(), sent);
+  }
+
+  @Test
   void shorterTimeoutAppliesFromTheNextIteration() {
     SystemdNotifier systemd = notifier(WATCHDOG_ENVIRONMENT);
     runLoop(systemd, 0, 1);

@@ -39,7 +39,10 @@ public final class SystemdNotifier {
   private final Optional<Duration> unitInterval;
 
   private Duration interval;
-  private Duration deadtime = INTERVAL_MIN;
+
+  /** Until the event loop runs, the unit's interval applies. */
+  private Duration deadtime;
+
   private Duration deviceTimeout = Duration.ZERO;
   private Moment nextPingAt = new Moment(Long.MIN_VALUE);
   private boolean failing;
@@ -49,6 +52,7 @@ public final class SystemdNotifier {
     this.systemd = systemd;
     this.unitInterval = unitInterval;
     this.interval = unitInterval.orElse(Duration.ZERO);
+    this.deadtime = interval;
   }
 
   /** Reads systemd's settings from the environment of this process. */
@@ -110,8 +114,10 @@ public final class SystemdNotifier {
    * groups to the peers, and the restarted daemon stops what still runs here.
    */
   public void limitWatchdogToDeadtime(Duration changedDeadtime) {
-    deadtime = changedDeadtime;
-    applyWatchdogInterval();
+    if (!changedDeadtime.equals(deadtime)) {
+      deadtime = changedDeadtime;
+      applyWatchdogInterval();
+    }
   }
 
   /**
