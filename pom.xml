@@ -24,7 +24,7 @@
     <build.kind>development</build.kind>
     <skipTests>false</skipTests>
     <quick.excludedTags>slow</quick.excludedTags>
-    <!-- The profiles "smoke" and "rest" select tests with these JUnit tag expressions. -->
+    <!-- The profiles "smoke", "rest" and "long" select tests with these JUnit tag expressions. -->
     <unit.tags/>
     <live.tags/>
     <!-- Only the profiles "release-tests" and "services" run the tests with these tags. -->
@@ -980,12 +980,12 @@
         <live.tags>smoke</live.tags>
       </properties>
     </profile>
-    <!-- Exactly the tests that the profile "smoke" omits; they run after it. -->
+    <!-- The tests that the profiles "smoke" and "long" omit; they run after the former. -->
     <profile>
       <id>rest</id>
       <properties>
-        <unit.tags>slow &amp; !smoke</unit.tags>
-        <live.tags>!smoke</live.tags>
+        <unit.tags>slow &amp; !smoke &amp; !long</unit.tags>
+        <live.tags>!smoke &amp; !long</live.tags>
       </properties>
       <build>
         <plugins>
@@ -999,6 +999,14 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <!-- The tests that would take .ci/run beyond an hour. -->
+    <profile>
+      <id>long</id>
+      <properties>
+        <unit.tags>long</unit.tags>
+        <live.tags>long</live.tags>
+      </properties>
     </profile>
     <!-- test/run calls this with "release": only the live tests that have the tag "release". -->
     <profile>

@@ -61,11 +61,8 @@ class SimulationTest {
         "heartbeat3-protocol",
         "long-delays",
         "many-groups",
-        "more-than-two-nodes",
         "offline-apply",
-        "pairs",
         "past-failures",
-        "ping-nodes",
         "planned-moves",
         "quorum-off",
         "release-switches",
@@ -74,6 +71,15 @@ class SimulationTest {
   @DisabledIfSystemProperty(named = "sim.seed", matches = ".+")
   void fixedSeedsPass(String file) {
     assertEquals(List.of(), new Campaign().run(FixedRuns.read(file)));
+  }
+
+  /** The seeds of all kinds cover these subjects too, in fewer runs. */
+  @ParameterizedTest
+  @ValueSource(strings = {"more-than-two-nodes", "pairs", "ping-nodes"})
+  @Tag("long")
+  @DisabledIfSystemProperty(named = "sim.seed", matches = ".+")
+  void furtherFixedSeedsPass(String file) {
+    fixedSeedsPass(file);
   }
 
   @Test

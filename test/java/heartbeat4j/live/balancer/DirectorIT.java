@@ -32,6 +32,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -188,6 +189,7 @@ class DirectorIT {
   }
 
   @Test
+  @Tag("long")
   void passiveChecksAndAnImportedKeepalivedConfigurationRemoveFailedServers() {
     try (Lab lab = build()) {
       routeThroughBalancers(lab.host("web1"));

@@ -27,6 +27,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The nftables data plane under real traffic. Servers answer with a letter: a, b, 1 and 2. */
@@ -88,6 +89,7 @@ class NftablesIT {
   }
 
   @Test
+  @Tag("long")
   void alteredStateIsRestoredOrTheGroupMoves() throws IOException {
     startWithNat(service(PORT, "real = 192.0.2.7 masq", "real = 192.0.2.8 masq"));
     awaitServers(lab.client(), VIRTUAL, PORT, "1122");

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Test;
  */
 @LabTest
 @Order(1)
+@Tag("long")
 class ServerKindsIT {
   private static final int FIRST_PORT = 1001;
   private static final String SECRET = "secret word";

@@ -22,12 +22,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Creates and changes a cluster through a real sshd, as the manual shows, while a client pings. */
 @LabTest
 @Order(1)
+@Tag("long")
 class ClusterCommandsIT {
   private static final String VIP = "198.51.100.100";
   private static final String INIT = "ha init alice bob --yes --vip " + VIP;

@@ -10,11 +10,13 @@ import heartbeat4j.live.lab.Shell;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The short form of test/bench/soak.sh, which asserts what it measures. */
 @LabTest
 @Order(2)
+@Tag("long")
 class SoakIT {
   private static final String SCRIPT =
       Lab.DIRECTORY.resolveSibling("bench").resolve("soak.sh").toString();

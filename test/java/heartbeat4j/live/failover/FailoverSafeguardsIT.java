@@ -9,6 +9,7 @@ import heartbeat4j.live.lab.LabTest;
 import heartbeat4j.live.lab.Pair;
 import heartbeat4j.live.lab.SvcLog;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The tie-breaker, the local health score and flap damping, which each restrain failover. */
@@ -92,6 +93,7 @@ class FailoverSafeguardsIT {
   }
 
   @Test
+  @Tag("long")
   void localFaultsAreReportedUntilTheNodeHasRecovered() {
     try (Cluster cluster = Cluster.build(Pair.BOTH_HEARTBEAT4J, "off", 2).startAndAwaitGroups()) {
       aStalledEventLoopDegradesLocalHealthForAWhile(cluster);

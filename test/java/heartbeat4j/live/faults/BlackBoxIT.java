@@ -21,6 +21,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -73,6 +74,7 @@ class BlackBoxIT {
 
   /** The second half of the faults hits the pair that the two member changes have left. */
   @Test
+  @Tag("long")
   void twoHostsNeverWriteAtOnceWhileAPairGainsAndLosesAMember() {
     Setup setup = Setup.FENCED_PAIR;
     List<DiskFault> faults = DiskFault.series(PAIR_SEED, setup.nodes, FAULTS);
@@ -92,6 +94,7 @@ class BlackBoxIT {
   }
 
   @Test
+  @Tag("long")
   void anOwnerSurvivesShortagesHandsOverWithAFrozenDiskAndThenWorksInFull() {
     try (BlackBox box = new BlackBox(Setup.FENCED_PAIR, journal(Setup.FENCED_PAIR))) {
       box.cluster.start();

@@ -15,6 +15,7 @@ import heartbeat4j.protocol.model.status.StatusProblem;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -136,6 +137,7 @@ class FromKeepalivedIT {
    */
   @ParameterizedTest
   @EnumSource
+  @Tag("long")
   void eachFaultMovesOneAddressAndRecoveryFailsItBack(Origin origin) {
     try (WebPair pair = WebPair.up()) {
       switch (origin) {
@@ -295,6 +297,7 @@ class FromKeepalivedIT {
 
   /** One address, multicast heartbeats, and a mail at each change. */
   @Test
+  @Tag("long")
   void importedSmtpAlertMailsEachNewOwner() {
     try (WebPair pair = WebPair.up()) {
       pair.lab.hosts().forEach(FromKeepalivedIT::recordMails);
@@ -325,6 +328,7 @@ class FromKeepalivedIT {
   }
 
   @Test
+  @Tag("long")
   void withFailbackOffOnlyFailuresMoveTheAddressAndEachNewOwnerSendsMail() {
     try (WebPair pair = WebPair.up()) {
       pair.lab.hosts().forEach(FromKeepalivedIT::recordMails);
@@ -373,6 +377,7 @@ class FromKeepalivedIT {
   }
 
   @Test
+  @Tag("long")
   void aHangingCheckFailsAndFlapDampingDefersTheSecondFailback() {
     try (WebPair pair = WebPair.up()) {
       for (LabHost host : pair.lab.hosts()) {

@@ -19,6 +19,7 @@ import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @LabTest
 @Order(1)
+@Tag("long")
 class KeepalivedDifferentialIT {
   /** More than any fall or rise, and longer than an interface needs to count as recovered. */
   private static final int CHECK_RUNS = 4;

@@ -46,6 +46,7 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -57,6 +58,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * seeds.
  */
 @LabTest
+@Tag("long")
 class KeepalivedParsingIT {
   private static final AtomicInteger TRIED = new AtomicInteger();
   private static final AtomicInteger COMPARED = new AtomicInteger();

@@ -36,6 +36,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -172,6 +173,7 @@ class ReleaseIT {
   /** Later releases are tested with a fence device instead. */
   @ParameterizedTest
   @EnumSource(names = {"FIRST", "SECOND"})
+  @Tag("long")
   void threeNodesAreUpgradedOneByOneAndFailOverWhileMixed(Release release) {
     Path old = release.home();
     try (Lab lab =
@@ -237,6 +239,7 @@ class ReleaseIT {
 
   @ParameterizedTest
   @EnumSource(names = {"THIRD", "FOURTH", "FIFTH"})
+  @Tag("long")
   void threeFencedNodesAreUpgradedAndDowngradedAndFenceEachOtherWhileMixed(Release release) {
     Path old = release.home();
     String directives = LONG_TIMEOUTS + "\n" + PowerSwitch.LINE;
@@ -296,6 +299,7 @@ class ReleaseIT {
 
   @ParameterizedTest
   @EnumSource(names = {"FOURTH", "FIFTH"})
+  @Tag("long")
   void commandsReachANodeOfTheOtherVersionAndAChangeOfTheReleaseIsUndone(Release release)
       throws IOException {
     LabSsh.need();

@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * run, with all its checks, because a cluster with such a placement never comes to rest.
  */
 @Tag("slow")
+@Tag("long")
 class RandomPlacementTest {
   private static final boolean REPLAY = System.getProperty("sim.seed") != null;
 
