@@ -104,9 +104,12 @@ final class OwnReport {
     };
   }
 
-  /** An outdated replica catches up by itself, but a primary has nobody to catch up with. */
+  /**
+   * An outdated replica catches up by itself, but a primary has nobody to catch up with. Without
+   * the current record, this node may have been replaced as primary, and need only a rewind.
+   */
   private Optional<String> findDefect(ServerInspection observed, ReplicationRecord record) {
-    return record.primary().equals(context.self())
+    return record.primary().equals(context.self()) && context.register().isChosenCurrent()
         ? observed.findObjection(context.self(), record)
         : observed.findDefect(context.self(), record);
   }

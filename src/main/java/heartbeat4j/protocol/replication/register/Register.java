@@ -246,6 +246,11 @@ public final class Register {
     return chosen;
   }
 
+  /** Whether a majority has recently reported, and no member has shown a newer record. */
+  public boolean isChosenCurrent() {
+    return isMajorityReporting() && !copies.hasAnyHigherThan(chosenBallot);
+  }
+
   /** As {@link #chosen}, or else this member's own copy. */
   public Optional<ReplicationRecord> bestKnown() {
     return chosen.or(() -> acceptor.latest().record());
