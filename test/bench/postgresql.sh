@@ -21,6 +21,7 @@
 #             test fsync. A host boots again while the next cluster is being measured.
 # Throughput  pgbench with 8 clients for 8 s, on the same hosts and data: twice a round with
 #             heartbeat4j, and twice with all its daemons stopped and PostgreSQL started by hand.
+#             Two unmeasured runs follow each start, on both sides.
 # Idle        CPU time of the daemon's unit, which includes psql, and of that session's backend, for
 #             30 s in two further clusters, with and without a database, at least 3 minutes old.
 #

@@ -10,6 +10,7 @@ final class DatabaseThroughput {
   private static final String PGBENCH =
       "/usr/lib/postgresql/%s/bin/pgbench -h %s -U postgres -n -c8 -j2 -M prepared -T8 postgres";
   private static final Pattern TRANSACTIONS = Pattern.compile("tps = ([0-9.]+)");
+  private static final int WARM_UP_RUNS = 2;
 
   private final Heartbeat4jDatabase cluster;
   private final DatabaseLab hosts;
@@ -23,15 +24,18 @@ final class DatabaseThroughput {
   void measure(int rounds) {
     Measurements managed = new Measurements();
     Measurements unmanaged = new Measurements();
+    LabHost primary = cluster.awaitPrimary();
+    warmUp();
     for (int round = 1; round <= rounds; round++) {
-      LabHost primary = cluster.awaitPrimary();
       managed.add(runPgbench("with heartbeat4j"));
       cluster.removeManager(primary, cluster.otherNode(primary));
       hosts.await("the replica is synchronous", () -> cluster.findPrimary().isPresent());
+      warmUp();
       unmanaged.add(runPgbench("without a manager"));
       unmanaged.add(runPgbench("without a manager"));
       cluster.restoreManager(primary);
-      cluster.awaitPrimary();
+      primary = cluster.awaitPrimary();
+      warmUp();
       managed.add(runPgbench("with heartbeat4j"));
     }
     print(
@@ -41,6 +45,16 @@ final class DatabaseThroughput {
     print(
         "| pgbench, transactions per second | %s | %s | %.3f |",
         managed.summary(0), unmanaged.summary(0), managed.median() / unmanaged.median());
+  }
+
+  /**
+   * A restarted server has empty buffers, and a restarted daemon compiles its code and rehearses a
+   * takeover. The comparison is about the time after that.
+   */
+  private void warmUp() {
+    for (int run = 0; run < WARM_UP_RUNS; run++) {
+      runPgbench("to warm up");
+    }
   }
 
   /** Each run begins after a checkpoint, so that all write the same share of full pages. */
