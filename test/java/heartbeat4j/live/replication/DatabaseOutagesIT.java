@@ -187,4 +187,20 @@ class DatabaseOutagesIT extends SharedDatabaseLab {
     assertRecovers();
     assertEquals(primary, primary());
   }
+
+  @Test
+  @Order(10)
+  void slowStartOfTheServerIsNotAborted() {
+    LabHost primary = primary();
+    String directory = "/run/systemd/system/" + DatabaseLab.UNIT + ".d";
+    String delay = "printf '[Service]\\nExecStartPre=/bin/sleep 40\\n' >%s/slow.conf";
+    sh(primary, "mkdir -p " + directory + "; " + delay.formatted(directory));
+    sh(primary, "systemctl daemon-reload; systemctl cat " + DatabaseLab.UNIT + " | grep sleep");
+
+    printOutage("killed server that starts slowly", () -> signalServer(primary, "KILL"));
+
+    assertRecovers();
+    assertEquals(primary, primary());
+    sh(primary, "rm -r " + directory + "; systemctl daemon-reload");
+  }
 }

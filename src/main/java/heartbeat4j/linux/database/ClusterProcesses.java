@@ -30,7 +30,11 @@ final class ClusterProcesses {
   static final Set<String> TRANSFER_NAMES = Set.of("pg_rewind", "pg_basebackup");
 
   private static final Duration AFTER_KILL_MAX = Duration.ofSeconds(10);
-  private static final Duration POLL = Duration.ofMillis(2);
+  private static final Duration POLL_MIN = Duration.ofMillis(2);
+  private static final Duration POLL_MAX = Duration.ofMillis(250);
+
+  /** A pause between two polls is this fraction of the wait so far. */
+  private static final int POLL_DIVISOR = 50;
 
   private ClusterProcesses() {}
 
@@ -136,10 +140,14 @@ final class ClusterProcesses {
     return true;
   }
 
-  /** Waits between two polls; returns false once the limit has passed since the start. */
+  /**
+   * Waits between two polls; returns false once the limit has passed since the start. The pauses
+   * grow, because this thread has a higher priority than the programs for which it waits.
+   */
   static boolean pause(long startNanos, Duration limit) throws InterruptedIOException {
+    long nanos = (System.nanoTime() - startNanos) / POLL_DIVISOR;
     try {
-      Thread.sleep(POLL);
+      Thread.sleep(Duration.ofNanos(Math.clamp(nanos, POLL_MIN.toNanos(), POLL_MAX.toNanos())));
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("interrupted while waiting for PostgreSQL");

@@ -115,6 +115,7 @@ final class PostgresqlDriver implements DatabaseDriver {
             .filter(Postmaster::ready)
             .orElseThrow(() -> new IOException("the server does not accept connections"));
     monitor.promote(cluster, postmaster);
+    control.hastenPromotion(cluster);
   }
 
   private void follow(PostgresqlCluster cluster, String address, NodeName self) throws IOException {

@@ -18,11 +18,17 @@ import java.util.Optional;
  * pg_ctlcluster takes two seconds for a start, and pg_ctl polls only ten times a second.
  */
 final class ServerControl {
-  /** A start fails if no server has appeared by then. */
-  private static final Duration LAUNCH_MAX = Duration.ofSeconds(30);
+  /**
+   * A start fails if no server has appeared by then. A stop may have to wait for that, and must
+   * still end within the default script_timeout.
+   */
+  private static final Duration LAUNCH_MAX = Duration.ofMinutes(2);
 
   /** A server that is still recovering after this time counts as started. */
   private static final Duration EARLY_FAILURE_MAX = Duration.ofSeconds(3);
+
+  /** A server that takes longer to read the request for its promotion is still replaying. */
+  private static final Duration PROMOTION_RECEIPT_MAX = Duration.ofMillis(200);
 
   /** The steps of a stop; each gives way to the next at its limit, within script_timeout. */
   private static final Duration CHECKPOINT_BEFORE_STOP_MAX = Duration.ofSeconds(30);
@@ -65,6 +71,21 @@ final class ServerControl {
     }
   }
 
+  /**
+   * A replica that receives the request for its promotion just before it tries to reach its
+   * upstream first sleeps for wal_retrieve_retry_interval. A reload usually ends that sleep.
+   */
+  void hastenPromotion(PostgresqlCluster cluster) throws IOException {
+    Path request = cluster.dataDirectory().resolve("promote");
+    long start = System.nanoTime();
+    while (PathStamp.exists(request)) {
+      if (!ClusterProcesses.pause(start, PROMOTION_RECEIPT_MAX)) {
+        return;
+      }
+    }
+    reload(cluster);
+  }
+
   void start(PostgresqlCluster cluster) throws IOException {
     if (find(cluster).isPresent()) {
       return;
@@ -83,7 +104,10 @@ final class ServerControl {
     try {
       launcher.getOutputStream().close();
       if (!awaitStart(cluster, launcher)) {
-        String reason = describeFailedStart(instance.logFile(), logStart, launcher);
+        String reason =
+            launcher.isAlive()
+                ? "its start command has not ended within %d s".formatted(LAUNCH_MAX.toSeconds())
+                : describeFailedStart(instance.logFile(), logStart, launcher);
         cleanUpUnit(instance);
         throw new IOException("PostgreSQL did not start: " + reason);
       }

@@ -55,7 +55,7 @@ final class PrimaryStart implements RequestTask {
     if (failure.isPresent()) {
       return Ending.failed(failure.get());
     }
-    if (awaitsMajority(now)) {
+    if (awaitsMajority(now) || server.isBusy()) {
       return Optional.empty();
     }
     Duration poll = Durations.longer(POLL_MIN, Durations.divide(now.since(begunAt), 20));
