@@ -192,7 +192,7 @@ class DatabaseOutagesIT extends SharedDatabaseLab {
   @Order(10)
   void slowStartOfTheServerIsNotAborted() {
     LabHost primary = primary();
-    String directory = "/run/systemd/system/" + DatabaseLab.UNIT + ".d";
+    String directory = "/etc/systemd/system/" + DatabaseLab.UNIT + ".service.d";
     String delay = "printf '[Service]\\nExecStartPre=/bin/sleep 40\\n' >%s/slow.conf";
     sh(primary, "mkdir -p " + directory + "; " + delay.formatted(directory));
     sh(primary, "systemctl daemon-reload; systemctl cat " + DatabaseLab.UNIT + " | grep sleep");
@@ -201,6 +201,6 @@ class DatabaseOutagesIT extends SharedDatabaseLab {
 
     assertRecovers();
     assertEquals(primary, primary());
-    sh(primary, "rm -r " + directory + "; systemctl daemon-reload");
+    sh(primary, "rm " + directory + "/slow.conf; systemctl daemon-reload");
   }
 }
