@@ -79,14 +79,22 @@ record ServerInspection(
     if (!showsPositionFor(self, record)) {
       return Optional.empty();
     }
-    // Whatever another node has on a primary's own timeline has come from that primary.
     Stream<LogPosition> replicated =
-        expected.others().stream()
-            .filter(it -> state.data() == Data.PRIMARY)
-            .filter(it -> it.timeline() == state.logEnd().timeline());
+        expected.others().stream().filter(it -> hasComeFrom(self, it, record));
     return Stream.concat(Stream.of(expected.floor()), replicated)
         .filter(it -> !state.logEnd().hasReached(it))
         .max(Comparator.naturalOrder());
+  }
+
+  /**
+   * Whether another node has got that position from this one: it is on a primary's own timeline, or
+   * on the timeline of a promotion that a restored directory would use a second time.
+   */
+  private boolean hasComeFrom(NodeName self, LogPosition position, ReplicationRecord record) {
+    long timeline = state.logEnd().timeline();
+    return state.data() == Data.PRIMARY
+        ? position.timeline() == timeline
+        : record.primary().equals(self) && position.timeline() > timeline;
   }
 
   /** Whether this inspection can tell if the data is outdated. */
