@@ -45,7 +45,7 @@ public final class ResourceTable implements LocalResources {
   private final Outbox outbox;
   private final SharedResources shared;
   private final SharedRestarts sharedRestarts = new SharedRestarts(runners);
-  private final InheritedCalls inheritedCalls;
+  private final AbortableCalls calls;
   private final StrayChecks strayChecks;
   private final ResourceRecords records;
   private Predicate<GroupName> isolatedGroups = _ -> false;
@@ -65,9 +65,9 @@ public final class ResourceTable implements LocalResources {
     this.policy = policy;
     this.outbox = outbox;
     this.records = new ResourceRecords(policy.get().limits(), outbox);
-    this.shared = new SharedResources(runners, records, sharedRestarts, this::launch, outbox);
-    this.inheritedCalls = new InheritedCalls(outbox, shared::submitScript);
-    this.strayChecks = new StrayChecks(outbox, inheritedCalls::runAfterAbortingOverlap);
+    this.calls = new AbortableCalls(outbox);
+    this.shared = new SharedResources(runners, records, sharedRestarts, calls::launch, outbox);
+    this.strayChecks = new StrayChecks(outbox, calls);
     this.regrouping = new Regrouping(policy, runners, exclusion, records);
     for (Group group : leftRunning) {
       addRunner(group, /* leftRunning= */ true);
@@ -98,11 +98,7 @@ public final class ResourceTable implements LocalResources {
 
   private void submitScript(Action.RunScript call) {
     jobs.put(call.job(), call);
-    strayChecks.runAfterAbortingOverlap(call);
-  }
-
-  private void launch(Action.RunScript call) {
-    inheritedCalls.launch(call);
+    calls.runAfterAborting(it -> strayChecks.overlaps(it, call), () -> shared.submitScript(call));
   }
 
   /** Applies to new jobs; running ones are not affected. */
@@ -292,7 +288,7 @@ public final class ResourceTable implements LocalResources {
    */
   public void continueFrom(ResourceTable previous) {
     lastJob = previous.lastJob;
-    inheritedCalls.continueFrom(previous.inheritedCalls);
+    calls.continueFrom(previous.calls);
     strayChecks.continueFrom(previous.strayChecks);
     records.continueFrom(previous.records);
   }
@@ -422,10 +418,11 @@ public final class ResourceTable implements LocalResources {
 
   void onJobFinished(Moment now, JobId job, ScriptResult result) {
     check(job.number() <= lastJob, "job %d was never started", job.number());
-    inheritedCalls.onJobFinished(job);
     if (strayChecks.isRunning(job)) {
       strayChecks.onCheckFinished(now, result);
-    } else if (jobs.containsKey(job)) {
+    }
+    calls.onJobFinished(job);
+    if (jobs.containsKey(job)) {
       shared.onJobFinished(
           jobs.get(job), () -> deliverResultToRunner(now, job, Optional.of(result)));
     }

@@ -17,7 +17,6 @@ import heartbeat4j.protocol.model.resource.Verb;
 import heartbeat4j.protocol.model.step.Action;
 import heartbeat4j.protocol.model.step.Outbox;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -25,7 +24,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -90,7 +88,7 @@ final class StrayChecks {
   }
 
   private final Outbox outbox;
-  private final Consumer<Action.RunScript> calls;
+  private final AbortableCalls calls;
   private final Map<Resource, Target> targets = new LinkedHashMap<>();
 
   /** Some scripts always exit with 0; the status of these resources is known to tell more. */
@@ -98,13 +96,9 @@ final class StrayChecks {
 
   private final Set<Resource> strays = new LinkedHashSet<>();
 
-  /** The calls that wait for the end of an aborted check. */
-  private final List<Action.RunScript> deferred = new ArrayList<>();
-
   private Optional<Action.RunScript> running = Optional.empty();
 
-  /** Passes the calls of the groups on to {@code calls}. */
-  StrayChecks(Outbox outbox, Consumer<Action.RunScript> calls) {
+  StrayChecks(Outbox outbox, AbortableCalls calls) {
     this.outbox = outbox;
     this.calls = calls;
   }
@@ -180,7 +174,7 @@ final class StrayChecks {
         next = Optional.of(target);
       }
     }
-    if (running.isEmpty() && next.isPresent()) {
+    if (!calls.isAnyAbortableRunning() && next.isPresent()) {
       running =
           Optional.of(
               new Action.RunScript(
@@ -190,23 +184,12 @@ final class StrayChecks {
                   Verb.STATUS,
                   next.get().timeout,
                   Action.RunScript.Purpose.STRAY_CHECK));
-      outbox.add(running.get());
+      calls.launchAbortable(running.get());
     }
   }
 
-  /** Runs a call of a group, after any check that it would overlap with has been aborted. */
-  void runAfterAbortingOverlap(Action.RunScript call) {
-    if (running.isEmpty() || !overlaps(running.get(), call)) {
-      calls.accept(call);
-      return;
-    }
-    if (deferred.isEmpty()) {
-      outbox.add(new Action.AbortScript(running.get().job()));
-    }
-    deferred.add(call);
-  }
-
-  private boolean overlaps(Action.RunScript check, Action.RunScript call) {
+  /** Whether a check, such as one of these or a monitor's, must not run beside a group's call. */
+  boolean overlaps(Action.RunScript check, Action.RunScript call) {
     Target target = targets.get(check.resource());
     return check.group().equals(call.group())
         || check.resource().isSameAs(call.resource())
@@ -235,15 +218,13 @@ final class StrayChecks {
     Action.RunScript check = running.orElseThrow();
     running = Optional.empty();
     Target target = targets.get(check.resource());
-    if (deferred.isEmpty() && target != null && !target.due.equals(Moment.NEVER)) {
+    if (!calls.isAborted(check.job()) && target != null && !target.due.equals(Moment.NEVER)) {
       recordIfSeenStopped(check, result);
       recordCheckResult(now, target, result);
       if (result.timedOut() && !strays.contains(check.resource())) {
         target.due = Moment.later(target.due, now.plus(INTERVAL_AFTER_TIMEOUT));
       }
     }
-    deferred.forEach(calls);
-    deferred.clear();
   }
 
   /** A failed status proves nothing: the script's files may be on a disk that is not mounted. */
