@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Compares a replica's log, which has reached the floor, with the position of another node. */
+/** Compares a log, which has reached the floor, with the position of another node. */
 class ServerInspectionTest {
   private static final NodeName ALICE = NodeName.of("alice");
   private static final NodeName BOB = NodeName.of("bob");
@@ -48,10 +48,27 @@ class ServerInspectionTest {
     assertEquals(Optional.empty(), findMissingPosition(BOB, NEXT_TIMELINE));
   }
 
+  @Test
+  void primaryThatIsRestoredFromABackupOfItsPredecessorIsOutdated() {
+    assertEquals(
+        Optional.of(NEXT_TIMELINE),
+        findMissingPosition(ALICE, Data.PRIMARY, Activity.STOPPED, NEXT_TIMELINE));
+  }
+
+  @Test
+  void laterTimelineOfAnotherNodeDoesNotStopARunningPrimary() {
+    assertEquals(
+        Optional.empty(), findMissingPosition(ALICE, Data.PRIMARY, Activity.BUSY, NEXT_TIMELINE));
+  }
+
   private static Optional<LogPosition> findMissingPosition(NodeName self, LogPosition other) {
+    return findMissingPosition(self, Data.REPLICA, Activity.READY, other);
+  }
+
+  private static Optional<LogPosition> findMissingPosition(
+      NodeName self, Data data, Activity activity, LogPosition other) {
     DatabaseState state =
-        new DatabaseState(
-            Data.REPLICA, Activity.READY, SYSTEM_ID, FLOOR, FLOOR, "", "", false, Optional.empty());
+        new DatabaseState(data, activity, SYSTEM_ID, FLOOR, FLOOR, "", "", false, Optional.empty());
     var expected = new ServerInspection.Expectation(Optional.of(RECORD), FLOOR, List.of(other));
     return new ServerInspection(1, Moment.LONG_AGO, expected, state)
         .findMissingPosition(self, RECORD);

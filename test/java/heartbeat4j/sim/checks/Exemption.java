@@ -154,7 +154,8 @@ public enum Exemption {
   RECORD_OF_REMOVED_MEMBERS(
       "The removed members still hold the former record, so they must never run the database"
           + " again."),
-  RECENT_DIRECTORY("An older directory is recognised only if its log ends before the floor."),
+  RECENT_DIRECTORY(
+      "An older directory is recognised reliably only if its log ends before the floor."),
 
   // ---- Heartbeat 3 in a mixed pair ----
 

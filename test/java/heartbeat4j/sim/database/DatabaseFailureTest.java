@@ -1,13 +1,16 @@
 package heartbeat4j.sim.database;
 
+import static heartbeat4j.sim.world.Time.MILLISECOND;
 import static heartbeat4j.sim.world.Time.SECOND;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.protocol.model.Holdings;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.policy.Failback;
+import heartbeat4j.protocol.model.step.Event.OperatorCommand;
 import heartbeat4j.protocol.replication.model.ReplicationMessage;
 import heartbeat4j.protocol.replication.model.ReplicationRequest;
 import heartbeat4j.protocol.replication.model.Requirement;
@@ -25,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -281,6 +285,37 @@ class DatabaseFailureTest {
   }
 
   @Test
+  void directoryFromBeforeAnUnrecordedPromotionIsRecognisedWhileItsReplicaReports() {
+    restoreToBeforeUnrecordedPromotion(List.of(alice, bob, carol));
+
+    assertFalse(server(bob).isRunningAsPrimary());
+  }
+
+  @Test
+  void directoryFromBeforeAnUnrecordedPromotionIsNotRecognisedWithoutItsReplica() {
+    restoreToBeforeUnrecordedPromotion(List.of(bob, carol));
+
+    assertTrue(server(bob).isRunningAsPrimary());
+    assertEquals(timelineOf(alice), timelineOf(bob));
+  }
+
+  /** In a switchover, alice receives bob's new timeline, but no member can store that position. */
+  private void restoreToBeforeUnrecordedPromotion(List<Machine> rebooted) {
+    alice.submitCommand(new OperatorCommand.Standby(Holdings.ALL));
+    runUntil(() -> database.record().primary().equals(bob.name()));
+    DataDirectory backup = server(bob).directory().copy();
+    runUntil(server(bob)::isRunningAsPrimary);
+    long repairedAt = world.now() + 10 * SECOND;
+    world.machines().forEach(it -> database.file(it.name()).hangUntil(repairedAt));
+    runUntil(() -> timelineOf(alice) == timelineOf(bob));
+    world.machines().forEach(Machine::powerCut);
+    run(10);
+    substitute(bob, backup);
+    rebooted.forEach(Machine::start);
+    run(60);
+  }
+
+  @Test
   void operatorRecreatesARecordWhoseMajorityIsLost() {
     world.machines().forEach(Machine::powerCut);
     database.file(bob.name()).wipe();
@@ -346,6 +381,18 @@ class DatabaseFailureTest {
 
   private SimulatedServer server(Machine machine) {
     return database.server(machine.name());
+  }
+
+  private long timelineOf(Machine machine) {
+    return server(machine).directory().flushed.timeline().number();
+  }
+
+  private void runUntil(BooleanSupplier condition) {
+    long deadline = world.now() + 10 * SECOND;
+    while (!condition.getAsBoolean()) {
+      assertTrue(world.now() < deadline, "the state was not reached");
+      database.runFor(MILLISECOND);
+    }
   }
 
   private void run(int seconds) {

@@ -88,13 +88,14 @@ record ServerInspection(
 
   /**
    * Whether another node has got that position from this one: it is on a primary's own timeline, or
-   * on the timeline of a promotion that a restored directory would use a second time.
+   * on a later one, which a restored directory would use a second time or discard. A later timeline
+   * never stops a running primary, because it may stem from a replica that was promoted by hand.
    */
   private boolean hasComeFrom(NodeName self, LogPosition position, ReplicationRecord record) {
     long timeline = state.logEnd().timeline();
-    return state.data() == Data.PRIMARY
-        ? position.timeline() == timeline
-        : record.primary().equals(self) && position.timeline() > timeline;
+    return position.timeline() > timeline
+        ? record.primary().equals(self) && !state.isRunningAsPrimary()
+        : position.timeline() == timeline && state.data() == Data.PRIMARY;
   }
 
   /** Whether this inspection can tell if the data is outdated. */
