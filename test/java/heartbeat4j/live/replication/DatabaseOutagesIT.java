@@ -192,6 +192,8 @@ class DatabaseOutagesIT extends SharedDatabaseLab {
   @Order(10)
   void slowStartOfTheServerIsNotAborted() {
     LabHost primary = primary();
+    // After the previous test's restart, a second failure would move the group.
+    sh(primary, "ha clear " + VIP);
     String directory = "/etc/systemd/system/" + DatabaseLab.UNIT + ".service.d";
     String delay = "printf '[Service]\\nExecStartPre=/bin/sleep 40\\n' >%s/slow.conf";
     sh(primary, "mkdir -p " + directory + "; " + delay.formatted(directory));

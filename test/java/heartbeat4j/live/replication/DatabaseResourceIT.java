@@ -27,13 +27,20 @@ class DatabaseResourceIT {
       String startedAt = localSql(cluster.alice, STARTED_AT);
 
       restartDaemons(cluster);
+      assertStartedAt(startedAt, cluster);
       changeOptionsAndMonitor(cluster);
+      assertStartedAt(startedAt, cluster);
       stopReplicaInMaintenance(cluster);
+      assertStartedAt(startedAt, cluster);
       damageRecordOfWitness(cluster);
+      assertStartedAt(startedAt, cluster);
 
-      assertEquals(startedAt, localSql(cluster.alice, STARTED_AT));
       moveAndRemoveResource(cluster);
     }
+  }
+
+  private static void assertStartedAt(String expected, DatabaseLab cluster) {
+    assertEquals(expected, localSql(cluster.alice, STARTED_AT), cluster::diagnostics);
   }
 
   private static void restartDaemons(DatabaseLab cluster) {
