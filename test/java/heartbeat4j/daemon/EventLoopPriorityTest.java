@@ -19,14 +19,37 @@ class EventLoopPriorityTest {
 
   @Test
   void loopThatWaitsForACpuKeepsItsPriority() {
-    iterate(/* elapsedMillis= */ 3000, /* cpuMillis= */ 20);
+    for (int iteration = 0; iteration < 100; iteration++) {
+      iterate(/* elapsedMillis= */ 1000, /* cpuMillis= */ 20);
+    }
 
     assertEquals(List.of(), changes);
   }
 
   @Test
+  void separateSmallBurstsKeepThePriority() {
+    for (int burst = 0; burst < 3; burst++) {
+      iterate(/* elapsedMillis= */ 300, /* cpuMillis= */ 250);
+      iterate(/* elapsedMillis= */ 300, /* cpuMillis= */ 250);
+      iterate(/* elapsedMillis= */ 2000, /* cpuMillis= */ 1);
+    }
+
+    assertEquals(List.of(), changes);
+  }
+
+  @Test
+  void seriesOfLongIterationsSuspendsThePriority() {
+    for (int iteration = 0; iteration < 24; iteration++) {
+      iterate(/* elapsedMillis= */ 100, /* cpuMillis= */ 21);
+      iterate(/* elapsedMillis= */ 100, /* cpuMillis= */ 1);
+    }
+
+    assertEquals(List.of("suspend"), changes);
+  }
+
+  @Test
   void priorityReturnsTwoSecondsAfterTheLastLongIteration() {
-    iterate(/* elapsedMillis= */ 30, /* cpuMillis= */ 21);
+    iterate(/* elapsedMillis= */ 600, /* cpuMillis= */ 501);
     iterate(/* elapsedMillis= */ 1500, /* cpuMillis= */ 21);
     iterate(/* elapsedMillis= */ 1999, /* cpuMillis= */ 1);
     assertEquals(List.of("suspend"), changes);
@@ -41,7 +64,7 @@ class EventLoopPriorityTest {
   void loopWithAShortDeadtimeKeepsItsPriority() {
     deadtime = Duration.ofSeconds(1);
 
-    iterate(/* elapsedMillis= */ 100, /* cpuMillis= */ 100);
+    iterate(/* elapsedMillis= */ 600, /* cpuMillis= */ 600);
 
     assertEquals(List.of(), changes);
   }
