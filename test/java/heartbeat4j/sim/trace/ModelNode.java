@@ -145,6 +145,7 @@ final class ModelNode {
 
   private void onMessage(ModelPeer peer, Message message) {
     Message.Header header = message.header();
+    peer.onMessage(header);
     if (message.body() instanceof Body.ShutdownDone) {
       peer.confirmOff(header.generation());
     } else if (message.body() instanceof Body.Status && peer.isNew(header)) {
@@ -153,7 +154,7 @@ final class ModelNode {
         votes.noteReleases(peer);
         changed = true;
       }
-      peer.onHeartbeat(view.now(), header, status);
+      peer.onHeartbeat(view.now(), header, status, view.policy());
       for (FencingState.Silent silent : status.fence().silent()) {
         if (silent.off()) {
           confirmOff(silent.node(), silent.generation());

@@ -144,6 +144,34 @@ class ModelNodeTest {
   }
 
   @Test
+  void overtakenHeartbeatMayCountAsLostOnlyAfterTheFullWait() {
+    receivesDelayedHeartbeat(WAIT, /* overtaken= */ false);
+    assertRejected("rule 1", () -> sends(IDLE));
+
+    receivesDelayedHeartbeat(WAIT.minusMillis(1), /* overtaken= */ true);
+    assertRejected("rule 1", () -> sends(IDLE));
+
+    receivesDelayedHeartbeat(WAIT, /* overtaken= */ true);
+    sends(IDLE);
+    assertEquals(List.of(ModelStep.VOTE_FREED_BY_SILENCE), checked);
+  }
+
+  /** The heartbeat is from the owner bob; a second later, alice still votes for him. */
+  private void receivesDelayedHeartbeat(Duration delay, boolean overtaken) {
+    alice = begin(UNFENCED);
+    votesForOwnerBob();
+    Message delayed = message(BOB, ++received, heartbeat(OWNING, Optional.of(BOB), sent));
+    if (overtaken) {
+      Message other = message(BOB, ++received, new Body.Custom("other"));
+      step(new Event.MessageArrived(other, new LinkName("eth0")));
+    }
+    now = now.plus(delay);
+    step(new Event.MessageArrived(delayed, new LinkName("eth0")));
+    now = now.plus(Duration.ofSeconds(1));
+    votesFor(BOB);
+  }
+
+  @Test
   void silenceFreesNoVoteWithAFenceDevice() {
     votesForOwnerBob();
     now = now.plus(WAIT.multipliedBy(10));

@@ -17,6 +17,7 @@ import heartbeat4j.protocol.model.policy.WatchdogTiming;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.sim.checks.MajoritySafety;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,6 +29,9 @@ import java.util.stream.Stream;
  * {@code wait} and {@code lease}.
  */
 final class ModelPeer {
+  private static final Comparator<Message.Header> ORDER =
+      Comparator.comparing(Message.Header::generation).thenComparingLong(Message.Header::sequence);
+
   private final NodeName name;
 
   /** The wait for a first report is fixed when the generation begins. */
@@ -36,6 +40,10 @@ final class ModelPeer {
   private Generation generation = Generation.UNKNOWN;
   private long sequence;
   private long reportSequence;
+
+  /** The newest message of any kind. */
+  private Optional<Message.Header> newestMessage = Optional.empty();
+
   private Moment silentSince;
   private Optional<Body.Status> heartbeat = Optional.empty();
 
@@ -91,11 +99,30 @@ final class ModelPeer {
             .equals(report.map(OwnershipReport::entries));
   }
 
+  void onMessage(Message.Header header) {
+    if (newestMessage.filter(it -> ORDER.compare(it, header) > 0).isEmpty()) {
+      newestMessage = Optional.of(header);
+    }
+  }
+
+  /**
+   * A daemon gives up the missing messages of a dead peer. If one of them still arrives, it is
+   * discarded, which in the model is a loss.
+   */
+  private boolean mayBeGivenUp(Moment now, Message.Header header, Policy policy) {
+    return header.generation().equals(generation)
+        && newestMessage
+            .filter(it -> it.generation().equals(generation) && it.sequence() > header.sequence())
+            .isPresent()
+        && hasTimedOut(now, policy);
+  }
+
   /**
    * The model restarts a node in one step. A daemon first probes its resources, and its heartbeats
    * carry no report meanwhile; they count as lost, and end neither a silence nor a release.
    */
-  void onHeartbeat(Moment now, Message.Header header, Body.Status status) {
+  void onHeartbeat(Moment now, Message.Header header, Body.Status status, Policy policy) {
+    boolean endsSilence = !mayBeGivenUp(now, header, policy);
     // A report that is encoded for another list of groups cannot be read.
     boolean reports = status.ownership().isPresent() && status.ownership().get().runs().isEmpty();
     released = !reports && isOff();
@@ -113,9 +140,11 @@ final class ModelPeer {
                 members.echoes().stream()
                     .filter(it -> members.unaccounted().contains(it.node()))
                     .forEach(it -> backing.put(it.node(), it)));
-    if (reports) {
+    if (reports && endsSilence) {
       silentSince = now;
       timedOutUnder = Optional.empty();
+    }
+    if (reports) {
       report = status.ownership();
       reportGeneration = generation;
       reportSequence = sequence;
