@@ -144,6 +144,15 @@ final class Liveness {
     return world.machines().stream().filter(m -> m.scripts().runsAny(group.name())).findFirst();
   }
 
+  /** A database cannot start without a majority of its record, and its last owner keeps trying. */
+  private Optional<Machine> retryingOwner(Group group, List<Machine> present) {
+    return present.stream()
+        .filter(_ -> awaitsAbsentNode(group, present))
+        .filter(m -> world.databaseOf(group).orElseThrow().database().mayBePrimary(m.name()))
+        .filter(m -> m.status().filter(it -> claims(it, group.name())).isPresent())
+        .findFirst();
+  }
+
   /** The expected owner; empty if any may own the group, for example after operator moves. */
   private Optional<Machine> expectedOwner(Group group, List<Machine> present) {
     boolean spread = world.clusterSetup().isMultiNode() && world.movesGroupsAlone();
@@ -177,7 +186,8 @@ final class Liveness {
       }
     }
     for (Group group : world.groups()) {
-      List<NodeName> owners = owner(group).map(Machine::name).stream().toList();
+      List<NodeName> owners =
+          owner(group).or(() -> retryingOwner(group, present)).map(Machine::name).stream().toList();
       boolean claims = owners.contains(machine.name());
       if (claims(status.get(), group.name()) != claims
           || !owners(status.get(), group.name()).equals(owners)) {
