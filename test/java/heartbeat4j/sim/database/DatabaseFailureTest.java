@@ -388,11 +388,8 @@ class DatabaseFailureTest {
   }
 
   private void runUntil(BooleanSupplier condition) {
-    long deadline = world.now() + 10 * SECOND;
-    while (!condition.getAsBoolean()) {
-      assertTrue(world.now() < deadline, "the state was not reached");
-      database.runFor(MILLISECOND);
-    }
+    assertTrue(
+        world.scheduler().await(condition, MILLISECOND, 10 * SECOND), "the state was not reached");
   }
 
   private void run(int seconds) {

@@ -259,11 +259,8 @@ public final class AdminChaos {
   }
 
   private void await(long bound, String failure, BooleanSupplier reached) {
-    long end = world.now() + bound;
-    while (!reached.getAsBoolean()) {
-      require(world.now() < end, "%s, at %s s", failure, Time.text(world.now()));
-      world.scheduler().runUntil(world.now() + world.timing().keepalive().toNanos());
-    }
+    boolean inTime = world.scheduler().await(reached, world.timing().keepalive().toNanos(), bound);
+    require(inTime, "%s, at %s s", failure, Time.text(world.now()));
   }
 
   private void runForDeadtimes(int deadtimes) {

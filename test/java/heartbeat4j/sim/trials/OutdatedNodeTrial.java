@@ -229,11 +229,8 @@ public final class OutdatedNodeTrial {
   }
 
   private void await(String failure, BooleanSupplier condition) {
-    long end = world.now() + bound;
-    while (!condition.getAsBoolean()) {
-      require(world.now() < end, "%s", failure);
-      runFor(world.timing().keepalive().toNanos());
-    }
+    long step = world.timing().keepalive().toNanos();
+    require(world.scheduler().await(condition, step, bound), "%s", failure);
   }
 
   private void runFor(long nanos) {

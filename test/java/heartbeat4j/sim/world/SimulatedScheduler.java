@@ -49,6 +49,18 @@ public final class SimulatedScheduler {
     scheduleAt(now + delay, task);
   }
 
+  /** Runs in steps until the condition holds; false if it still does not after {@code bound} ns. */
+  public boolean await(BooleanSupplier condition, long step, long bound) {
+    long end = now + bound;
+    while (!condition.getAsBoolean()) {
+      if (now >= end) {
+        return false;
+      }
+      runUntil(now + step);
+    }
+    return true;
+  }
+
   /** Runs everything up to and including {@code end}. */
   public void runUntil(long end) {
     while (!entries.isEmpty() && entries.peek().at() <= end) {
