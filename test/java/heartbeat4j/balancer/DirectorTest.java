@@ -105,8 +105,8 @@ class DirectorTest {
           diskFree.acquireUninterruptibly();
           diskFree.release();
         };
-    Path end = directory.resolve("end");
-    String silent = "while [ ! -e '" + end + "' ]; do sleep 0.05; done";
+    Path kernelBusy = Files.createFile(directory.resolve("busy"));
+    String silent = "while [ -e '" + kernelBusy + "' ]; do sleep 0.05; done";
     Director director =
         new Director(
             Map.of(NAME, ServerHealthTrackerTest.file("autoreload = yes\n" + SERVICE)),
@@ -130,7 +130,7 @@ class DirectorTest {
       assertEquals(false, activation.isDone(), "the kernel was busy all the time");
       assertEquals(false, Files.exists(directory.resolve("orders")), "only the disk thread writes");
     } finally {
-      Files.createFile(end);
+      Files.delete(kernelBusy);
       diskFree.release();
       director.shutDown(true);
     }
