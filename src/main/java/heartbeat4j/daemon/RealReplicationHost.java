@@ -13,6 +13,7 @@ import heartbeat4j.linux.log.Log;
 import heartbeat4j.protocol.model.CheckName;
 import heartbeat4j.protocol.model.Generation;
 import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.Notice;
 import heartbeat4j.protocol.model.message.Message;
 import heartbeat4j.protocol.model.resource.GroupName;
@@ -39,6 +40,11 @@ final class RealReplicationHost implements ReplicationHost {
       @Override
       public Generation generation() {
         return engine.generation();
+      }
+
+      @Override
+      public List<NodeName> deadPeers() {
+        return engine.deadPeers();
       }
 
       @Override

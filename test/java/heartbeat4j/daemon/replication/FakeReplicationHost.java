@@ -7,6 +7,7 @@ import heartbeat4j.linux.database.DatabaseDriver;
 import heartbeat4j.protocol.model.CheckName;
 import heartbeat4j.protocol.model.Generation;
 import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.Notice;
 import heartbeat4j.protocol.model.message.Message;
 import heartbeat4j.protocol.model.resource.GroupName;
@@ -115,6 +116,11 @@ final class FakeReplicationHost implements ReplicationHost, CoreState {
   @Override
   public Generation generation() {
     return generation;
+  }
+
+  @Override
+  public List<NodeName> deadPeers() {
+    return List.of();
   }
 
   @Override

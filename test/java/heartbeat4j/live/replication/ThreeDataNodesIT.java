@@ -2,6 +2,7 @@ package heartbeat4j.live.replication;
 
 import static heartbeat4j.live.replication.DatabaseLab.VIP;
 import static heartbeat4j.live.replication.DatabaseLab.localSql;
+import static heartbeat4j.live.replication.DatabaseLab.sh;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import heartbeat4j.live.lab.LabHost;
@@ -13,6 +14,8 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 /** Failovers in a cluster in which all three members keep the data. */
 @ResourceLock(SharedDatabaseLab.THIRD_LAB)
 class ThreeDataNodesIT extends SharedDatabaseLab {
+  private static final String REPLICA_GIVEN_UP = "giving up the synchronous replica";
+
   ThreeDataNodesIT() {
     super(Carol.DATA_NODE);
   }
@@ -53,6 +56,40 @@ class ThreeDataNodesIT extends SharedDatabaseLab {
 
   @Test
   @Order(3)
+  void synchronousReplicaIsReplacedWhenItsDaemonStopsButNotWhenItRestarts() {
+    LabHost primary = primary();
+    LabHost former = replica();
+    LabHost next = third();
+    long replacements = countInLog(primary, REPLICA_GIVEN_UP);
+
+    restartSlowly(former);
+    assertRecovers();
+    assertEquals(replacements, countInLog(primary, REPLICA_GIVEN_UP));
+
+    sh(former, "systemctl stop heartbeat");
+    awaitOutput(next, "ha status -v", next.name() + " synchronous replica streaming");
+    assertEquals(replacements + 1, countInLog(primary, REPLICA_GIVEN_UP));
+    startHeartbeat(former);
+  }
+
+  /** The host has no daemon for longer than its reports count. */
+  private static void restartSlowly(LabHost host) {
+    sh(
+        host,
+        """
+        directory=/run/systemd/system/heartbeat.service.d
+        mkdir -p $directory
+        printf '[Service]\\nExecStartPre=/bin/sleep %d\\n' >$directory/slow.conf
+        systemctl daemon-reload
+        ha restart
+        rm $directory/slow.conf
+        systemctl daemon-reload
+        """
+            .formatted(REACTION_TIME.toSeconds()));
+  }
+
+  @Test
+  @Order(4)
   void replicaThatIsAheadOfThePromotedOneIsRewound() {
     setOptions("timeout=60");
     LabHost former = primary();
@@ -69,7 +106,7 @@ class ThreeDataNodesIT extends SharedDatabaseLab {
 
   /** PostgreSQL briefly shows such a replica as streaming, each time that it connects. */
   @Test
-  @Order(4)
+  @Order(5)
   void divergedReplicaNeverBecomesSynchronous() {
     setOptions("timeout=60 rewind=no");
     LabHost former = primary();

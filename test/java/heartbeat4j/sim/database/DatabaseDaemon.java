@@ -69,6 +69,7 @@ public final class DatabaseDaemon implements DaemonHost {
       file = machine.loadedFile();
       member.configure(group.settingsOf(machine, file, suspended));
     }
+    member.setDeadMembers(engine.deadPeers());
     if (reloaded || !engine.generation().equals(generation)) {
       generation = engine.generation();
       eligibility.ifPresent(it -> reportEligibility(it.eligible(), it.reason()));

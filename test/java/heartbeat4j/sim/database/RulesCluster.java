@@ -209,6 +209,8 @@ final class RulesCluster implements Surroundings {
         member = Optional.of(database.startMember(daemon, settings()));
         daemon.member = member;
         member.get().begin();
+        // Without a membership, each member whose reports have expired counts as offline.
+        daemon.member.get().setDeadMembers(HOSTS);
       }
     }
 

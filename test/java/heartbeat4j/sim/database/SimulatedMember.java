@@ -17,6 +17,7 @@ import heartbeat4j.protocol.replication.model.ReplicationRequest;
 import heartbeat4j.protocol.replication.model.ReplicationSettings;
 import heartbeat4j.protocol.replication.model.ReplicationView;
 import heartbeat4j.protocol.replication.model.StoredCopy;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -41,6 +42,7 @@ public final class SimulatedMember {
   private final Replication rules;
   private final Map<Long, Consumer<ReplicationAction.Reply>> requests = new TreeMap<>();
   private ReplicationSettings settings;
+  private List<NodeName> deadMembers = List.of();
   private long lastRequest;
   private boolean storing;
   private boolean inspecting;
@@ -101,6 +103,13 @@ public final class SimulatedMember {
     if (!changed.equals(settings)) {
       settings = changed;
       step(new ReplicationEvent.SettingsChanged(changed));
+    }
+  }
+
+  void setDeadMembers(List<NodeName> members) {
+    if (!members.equals(deadMembers)) {
+      deadMembers = members;
+      step(new ReplicationEvent.DeadMembersChanged(members));
     }
   }
 

@@ -211,6 +211,10 @@ public final class Engine implements EventLoop.Driven {
     return node.peers();
   }
 
+  public List<NodeName> deadPeers() {
+    return node.peers().stream().filter(Peer::isDead).map(Peer::name).toList();
+  }
+
   /** Handles a ping node's echo reply, which carries the status sent in that node's name. */
   public void onPingReply(Moment now, NodeName node, byte[] packet) {
     switch (codec.verifyAndDecodePacket(packet)) {

@@ -1,13 +1,17 @@
 package heartbeat4j.daemon.replication;
 
 import heartbeat4j.protocol.model.Generation;
+import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.resource.Resource;
+import java.util.List;
 
 /** What the replication reads from the core, on the event loop's thread. */
 public interface CoreState {
   /** A new generation has no check results. */
   Generation generation();
+
+  List<NodeName> deadPeers();
 
   /** Whether this node knows that the resource is neither in maintenance nor disabled. */
   boolean isEnabledAndManaged(GroupName group, Resource resource);

@@ -52,6 +52,9 @@ final class DatabaseRunner {
 
   private Optional<ReplicationAction.ReportEligibility> eligibility = Optional.empty();
 
+  /** What the rules have been told. */
+  private List<NodeName> deadMembers = List.of();
+
   /** The load, stores and operations that have not ended; inspections change nothing. */
   private int changesInProgress;
 
@@ -121,6 +124,13 @@ final class DatabaseRunner {
   void setSuspended(boolean suspended) {
     if (suspended != settings.suspended()) {
       configure(database, settings.members(), suspended);
+    }
+  }
+
+  void setDeadMembers(List<NodeName> members) {
+    if (isLoaded() && !members.equals(deadMembers)) {
+      deadMembers = members;
+      step(new ReplicationEvent.DeadMembersChanged(members));
     }
   }
 

@@ -93,6 +93,7 @@ public final class ReplicationManager implements AutoCloseable {
           shuttingDown
               || !listed
               || !core.isEnabledAndManaged(runner.database().group(), runner.resource()));
+      runner.setDeadMembers(core.deadPeers());
       if (rejoined) {
         runner.reportEligibility();
       }

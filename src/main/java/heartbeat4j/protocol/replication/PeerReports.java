@@ -20,12 +20,17 @@ final class PeerReports {
   private record Received(ReplicationMessage.Report report, Moment at) {}
 
   private final SortedMap<NodeName, Received> byMember = new TreeMap<>();
+  private List<NodeName> deadMembers = List.of();
   private long floorLineage;
   private LogPosition floor = LogPosition.NONE;
 
   void record(Moment now, NodeName member, ReplicationMessage.Report report) {
     byMember.put(member, new Received(report, now));
     raiseFloor(report.lineage(), report.floor());
+  }
+
+  void setDeadMembers(List<NodeName> members) {
+    deadMembers = members;
   }
 
   void retain(List<NodeName> members) {
@@ -69,6 +74,18 @@ final class PeerReports {
 
   Optional<ServerCondition> conditionOf(NodeName member) {
     return Optional.ofNullable(byMember.get(member)).map(it -> it.report().condition());
+  }
+
+  /**
+   * Missing reports alone do not show that a member is offline. They also cease during a planned
+   * restart of its daemon, and have yet to arrive after a restart of this one.
+   */
+  boolean isOffline(NodeName member) {
+    return deadMembers.contains(member) && !isReporting(member);
+  }
+
+  boolean isReporting(NodeName member) {
+    return byMember.containsKey(member);
   }
 
   boolean reports(NodeName member, ServerCondition condition) {

@@ -155,8 +155,9 @@ final class PrimarySupervisor {
           "commits wait for it, and it "
               + (commits.isDisconnected() ? "is disconnected" : "makes no progress"));
     }
+    PeerReports peers = context.peers();
     return other
-        .filter(it -> commits.isDisconnected() || (isOnline(it) && !isOnline(node)))
+        .filter(it -> commits.isDisconnected() || (peers.isReporting(it) && peers.isOffline(node)))
         .map(it -> "it is not available, and %s is streaming".formatted(it));
   }
 
@@ -192,7 +193,9 @@ final class PrimarySupervisor {
         .filter(it -> Math.min(it.sent(), it.flushed()) >= previousLogEnd)
         .map(DatabaseState.Session::node)
         .filter(it -> isPermitted(record, it) && !except.equals(Optional.of(it)))
-        .min(Comparator.comparing((NodeName it) -> !isOnline(it)).thenComparing(order::indexOf));
+        .min(
+            Comparator.comparing((NodeName it) -> !context.peers().isReporting(it))
+                .thenComparing(order::indexOf));
   }
 
   private boolean isPermitted(ReplicationRecord record, NodeName node) {
@@ -200,10 +203,6 @@ final class PrimarySupervisor {
         && context.settings().dataNodes().contains(node)
         && record.lineage().nodes().contains(node)
         && !context.peers().reports(node, ServerCondition.NEEDS_COPY);
-  }
-
-  private boolean isOnline(NodeName node) {
-    return context.peers().conditionOf(node).isPresent();
   }
 
   /** Writes the requirement when it changes, and again while it is not in force. */

@@ -90,6 +90,8 @@ public final class Replication {
       case ReplicationEvent.TimePassed _ -> {}
       case ReplicationEvent.SettingsChanged(ReplicationSettings settings) ->
           context.setSettings(settings);
+      case ReplicationEvent.DeadMembersChanged(List<NodeName> members) ->
+          context.peers().setDeadMembers(members);
       case ReplicationEvent.MessageArrived(NodeName sender, ReplicationMessage message) ->
           onMessage(now, sender, message);
       case ReplicationEvent.StoreFinished(boolean durable) ->
@@ -111,7 +113,7 @@ public final class Replication {
     }
     context.register().onMessage(now, sender, message);
     if (message instanceof ReplicationMessage.Report received) {
-      if (context.peers().conditionOf(sender).isEmpty()) {
+      if (!context.peers().isReporting(sender)) {
         // A member that has just started needs the floor before it starts a primary.
         report.sendEarly();
       }

@@ -1,6 +1,7 @@
 package heartbeat4j.protocol.replication.model;
 
 import heartbeat4j.protocol.model.NodeName;
+import java.util.List;
 
 /** An input of the replication rules for one database. */
 public sealed interface ReplicationEvent {
@@ -8,6 +9,13 @@ public sealed interface ReplicationEvent {
   record TimePassed() implements ReplicationEvent {}
 
   record SettingsChanged(ReplicationSettings settings) implements ReplicationEvent {}
+
+  /** The members that the core's membership has declared dead; at first there are none. */
+  record DeadMembersChanged(List<NodeName> members) implements ReplicationEvent {
+    public DeadMembersChanged {
+      members = List.copyOf(members);
+    }
+  }
 
   record MessageArrived(NodeName sender, ReplicationMessage message) implements ReplicationEvent {}
 
