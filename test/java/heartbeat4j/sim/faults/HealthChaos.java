@@ -143,11 +143,14 @@ public final class HealthChaos {
         world.checks().set(machine, check.name(), random.nextBoolean());
       }
     }
+    long reactedAt = world.now() + world.checks().reactionNanosMax();
     long end = world.now() + bound;
     while (!areAllOnHealthiestNode()) {
       Verifier.require(world.now() < end, "not where it is fittest: %s", describePlacement());
       runFor(world.timing().keepalive().toNanos());
     }
+    // Until the daemons have reacted to the new results, the cluster only appears to be settled.
+    world.scheduler().runUntil(reactedAt);
     awaitLiveness.run();
     Verifier.require(
         areAllOnHealthiestNode(), "left where it was fittest: %s", describePlacement());
