@@ -455,7 +455,16 @@ public final class Simulation {
       serviceChaos.awaitFailuresCleared();
       awaitLiveness();
     }
+    awaitReportOfRepairedStarts();
     world.verifier().verdicts().requireNoAlarm();
+  }
+
+  /** The peers show a failed start until the first heartbeat after a successful one. */
+  private void awaitReportOfRepairedStarts() {
+    world.machines().stream()
+        .flatMapToLong(it -> it.scripts().startRepairedAt().stream())
+        .max()
+        .ifPresent(at -> world.scheduler().runUntil(at + 2 * timing.keepalive().toNanos()));
   }
 
   /** A failed check clears no report of a stray copy, and the next one follows after 30 s. */

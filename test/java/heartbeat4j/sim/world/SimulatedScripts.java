@@ -19,6 +19,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
@@ -80,6 +81,7 @@ public final class SimulatedScripts {
   private final TreeSet<ResourceSlot> crashing = new TreeSet<>();
   private final Map<ResourceSlot, ApplicationFault> applicationFaults = new TreeMap<>();
   private final Set<ResourceSlot> failedLastStart = new TreeSet<>();
+  private OptionalLong startRepairedAt = OptionalLong.empty();
   private final Set<ResourceSlot> unknownStatus = new TreeSet<>();
   private final Set<String> foundRunning = new TreeSet<>();
   private final Map<String, Long> delays = new TreeMap<>();
@@ -295,6 +297,11 @@ public final class SimulatedScripts {
 
   public boolean hasFailedLastStart(ResourceSlot slot) {
     return failedLastStart.contains(slot);
+  }
+
+  /** When a resource whose previous start had failed was last started. */
+  public OptionalLong startRepairedAt() {
+    return startRepairedAt;
   }
 
   /** Whether a script with this verb has failed or timed out since that time. */
@@ -576,8 +583,8 @@ public final class SimulatedScripts {
     boolean starts = job.verb() == Verb.START && !isReclaim(job);
     if (starts && fails) {
       failedLastStart.add(slot);
-    } else if (starts) {
-      failedLastStart.remove(slot);
+    } else if (starts && failedLastStart.remove(slot)) {
+      startRepairedAt = OptionalLong.of(world.now());
     }
     if (job.verb() == Verb.STATUS) {
       return;
