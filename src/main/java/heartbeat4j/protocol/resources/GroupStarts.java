@@ -282,14 +282,24 @@ final class GroupStarts {
         rollBack(now, result.describeFailure(Verb.START, resource));
         return;
       }
-      // If an unchanged resource that depends on a replaced address fails to start, it is
-      // retried later, and the group keeps its new address.
-      line.markUnstarted(List.of(resource));
-      line.retryStartAt(now.plus(GroupRunner.RETRY));
+      postpone(now, failed.get());
     }
     if (!tryStopIfReleased()) {
       continueWithNextBatch();
     }
+  }
+
+  /**
+   * An unchanged resource that depends on a replaced address has failed to start. It is retried
+   * later, and the group keeps its new address. Nothing starts on top of missing storage.
+   */
+  private void postpone(Moment now, int failed) {
+    boolean storage = ResourceIdentity.isExclusiveStorage(resourceAt(failed));
+    List<Integer> postponed =
+        scope.stream().filter(it -> it == failed || (storage && it > failed)).toList();
+    scope = scope.stream().filter(it -> !postponed.contains(it)).toList();
+    line.markUnstarted(postponed.stream().map(this::resourceAt).toList());
+    line.retryStartAt(now.plus(GroupRunner.RETRY));
   }
 
   /** An error in a changed line must not stop running resources: only the addition is undone. */
