@@ -95,7 +95,7 @@ final class HeartbeatSender {
   }
 
   boolean isDue(Moment now) {
-    return now.hasReached(nextHeartbeatAt);
+    return now.hasReached(dueAt());
   }
 
   boolean hasRepeatedHeartbeat() {
