@@ -405,6 +405,9 @@ public final class VotingOwnership implements OwnershipProtocol {
     Optional<PeerOwnershipState> onlyPeer = electorate.onlyPeer().filter(_ -> phase().isStable());
     onlyPeer.ifPresent(other -> resourceSets.logPeerLoss(now, other));
     logQuorumChange();
+    if (moves.completeHandoverOfOutdatedNode(now, candidacies.all())) {
+      dirtyGroups.markAll();
+    }
     runElection();
     applyTargetStates();
     onlyPeer

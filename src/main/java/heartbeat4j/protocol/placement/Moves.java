@@ -28,6 +28,7 @@ import heartbeat4j.protocol.safety.voting.Phase;
 import heartbeat4j.protocol.safety.voting.Voting;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -241,6 +242,36 @@ public final class Moves {
   public void requestOmittedBundlePart(GroupName part, Handover handover) {
     String reason = "it shares a resource with a group that moves";
     transmitter.send(new Body.MoveRequest(part, handover.to(), handover.left(), reason));
+  }
+
+  /**
+   * Lets the other resource set follow one that an outdated node hands over with a changed line.
+   * The change may have assigned that line to the other set, without which the peer would not start
+   * it. Returns whether a set has been released.
+   */
+  public boolean completeHandoverOfOutdatedNode(Moment now, Collection<Candidacy> sets) {
+    if (!electorate.policy().movesWholeResourceSets()
+        || !electorate.outdatedNodes().contains(electorate.self())) {
+      return false;
+    }
+    Optional<Handover> handover =
+        sets.stream()
+            .map(Candidacy::claim)
+            .flatMap(
+                set ->
+                    set.handover().filter(it -> electorate.mayHaveOtherLine(it.to(), set)).stream())
+            .findFirst();
+    if (handover.isEmpty()) {
+      return false;
+    }
+    List<Candidacy> following =
+        sets.stream()
+            .filter(it -> it.stance() == Stance.OWNING)
+            .filter(it -> voting.eligibility().isEligible(now, handover.get().to(), it.claim()))
+            .toList();
+    following.forEach(
+        it -> it.release(now, handover, OwnershipReason.CONFIGURATION, "this node is outdated"));
+    return !following.isEmpty();
   }
 
   private Optional<String> moveRefusal(Moment now, Phase phase, Candidacy candidacy, NodeName to) {

@@ -12,6 +12,7 @@ import heartbeat4j.protocol.model.message.ChangeReport;
 import heartbeat4j.protocol.model.message.ChangeSummary;
 import heartbeat4j.protocol.model.message.Message;
 import heartbeat4j.protocol.model.policy.CurrentPolicy;
+import heartbeat4j.protocol.model.policy.Policy;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.resource.Resource;
@@ -67,14 +68,23 @@ public final class MissedChanges {
   /**
    * An outdated node offers to take a whole line, so it is given none that has gained a resource.
    * If it takes such a group because the owner has failed, it reports the first resource instead.
+   *
+   * <p>Where the resource sets of a pair move as a whole, the preferred node is part of the offer.
+   * The outdated node would otherwise be given a set in which its own file does not have the line.
    */
-  private record LineChecksums(GroupName group, String ofLine, String ofFirstResource) {
+  private record LineChecksums(
+      GroupName group, String ofResources, String withPreferredNode, String ofFirstResource) {
     static LineChecksums of(Group line) {
       List<ResourceKey> keys = line.resources().stream().map(Resource::key).toList();
       return new LineChecksums(
           line.name(),
           ConfigChecksums.checksum(keys.toString()),
+          ConfigChecksums.checksum(line.preferredNode() + " " + keys),
           ConfigChecksums.checksum(keys.getFirst().toString()));
+    }
+
+    String ofLine(Policy policy) {
+      return policy.movesWholeResourceSets() ? withPreferredNode : ofResources;
     }
   }
 
@@ -292,7 +302,7 @@ public final class MissedChanges {
     SortedSet<GroupName> barred = new TreeSet<>();
     if (!report.runnable().contains(ChangeSummary.MANY)) {
       lineChecksums().stream()
-          .filter(it -> !report.runnable().contains(it.ofLine()))
+          .filter(it -> !report.runnable().contains(it.ofLine(policy.get())))
           .filter(it -> !report.runnable().contains(it.ofFirstResource()))
           .forEach(it -> barred.add(it.group()));
     }
@@ -336,7 +346,8 @@ public final class MissedChanges {
     SortedSet<String> runnable = new TreeSet<>();
     for (LineChecksums line : lineChecksums()) {
       if (!own.barred().contains(line.group())) {
-        runnable.add(resources.isWanted(line.group()) ? line.ofFirstResource() : line.ofLine());
+        runnable.add(
+            resources.isWanted(line.group()) ? line.ofFirstResource() : line.ofLine(policy.get()));
       }
     }
     return runnable.size() > ChangeSummary.ENTRIES_MAX

@@ -209,6 +209,16 @@ public final class ConfigConsistency {
             .isPresent();
   }
 
+  /** Whether the peer's haresources may lack the group's line as this node has it. */
+  public boolean mayLackLine(Peer peer, GroupName group) {
+    return hasDifferentHaresources(peer)
+        && lineChecksums.containsKey(group)
+        && filesOf(peer)
+            .held()
+            .filter(it -> it.lines().contains(lineChecksums.get(group)))
+            .isEmpty();
+  }
+
   /** Whether the peer's haresources differs and it has not yet listed its resources. */
   public boolean isResourceListPending(Peer peer) {
     return hasDifferentHaresources(peer) && filesOf(peer).held().isEmpty();

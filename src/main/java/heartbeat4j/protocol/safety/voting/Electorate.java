@@ -163,6 +163,11 @@ public final class Electorate {
         && consistency.resourcesAlsoActiveOn(target, claim.activeResources()).isEmpty();
   }
 
+  /** Whether the peer's haresources may have a line of the bundle in another form. */
+  public boolean mayHaveOtherLine(NodeName node, ClaimState claim) {
+    return claim.bundle().anyGroupMatches(it -> consistency.mayLackLine(peer(node).peer(), it));
+  }
+
   /** The checksums of the group names from which {@link #lacksBundle} follows. */
   public List<SortedSet<String>> groupsOfPeersWithOtherHaresources() {
     return hasSameHaresources()
