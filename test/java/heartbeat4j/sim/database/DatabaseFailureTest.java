@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.config.DefaultPolicy;
 import heartbeat4j.protocol.model.Holdings;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.policy.Failback;
@@ -61,6 +62,7 @@ class DatabaseFailureTest {
 
   @BeforeEach
   void startCluster() {
+    world.setLimits(DefaultPolicy.POLICY.limits());
     world.checks().monitor(List.of(ReplicatedGroup.MONITOR));
     world.machines().forEach(Machine::start);
     requireProtectedOn(alice);
@@ -157,6 +159,39 @@ class DatabaseFailureTest {
     alice.start();
 
     requireProtectedOn(alice);
+  }
+
+  @Test
+  void startWithoutAMajorityDelaysAShutdownForAtMostAMinute() {
+    takeOverWithoutAMajority();
+
+    bob.shutdown();
+    run(65);
+
+    assertFalse(bob.daemonRuns());
+    assertFalse(server(bob).isRunningAsPrimary());
+  }
+
+  @Test
+  void startThatHasFailedWithoutAMajorityIsRetried() {
+    takeOverWithoutAMajority();
+    run(65);
+    assertFalse(bob.scripts().runsAny(ReplicatedGroup.NAME));
+
+    alice.start();
+    run(60);
+
+    assertTrue(commitsFlowOn(alice) || commitsFlowOn(bob));
+  }
+
+  /** The reinstalled witness votes for the group, but its copy of the record does not count. */
+  private void takeOverWithoutAMajority() {
+    alice.powerCut();
+    carol.powerCut();
+    database.file(carol.name()).wipe();
+    carol.start();
+    run(30);
+    assertTrue(bob.scripts().isStarting(ReplicatedGroup.NAME));
   }
 
   @Test

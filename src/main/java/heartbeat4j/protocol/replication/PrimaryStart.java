@@ -30,11 +30,20 @@ final class PrimaryStart implements RequestTask {
   private static final Duration POLL_MAX = Duration.ofMillis(500);
   private static final Duration MAJORITY_WARNING = Duration.ofSeconds(2);
 
+  /**
+   * A shutdown or a move lets a start finish, and the start's own timeout is long enough for a
+   * recovery. The start therefore fails after this wait, and the core repeats it.
+   */
+  private static final Duration MAJORITY_TIMEOUT = Duration.ofSeconds(60);
+
+  private static final String NO_MAJORITY = "no majority has confirmed the record";
+
   private final ReplicationContext context;
   private final LocalServer server;
   private final Moment begunAt;
   private Optional<Proposal> proposal = Optional.empty();
   private Moment warnAt = Moment.NEVER;
+  private Moment giveUpAt = Moment.NEVER;
 
   /** The result of this task's last proposal. */
   private Optional<ReplicationRecord> confirmed = Optional.empty();
@@ -55,7 +64,10 @@ final class PrimaryStart implements RequestTask {
     if (failure.isPresent()) {
       return Ending.failed(failure.get());
     }
-    if (awaitsMajority(now) || server.isBusy()) {
+    if (awaitsMajority(now)) {
+      return context.isDue(now, giveUpAt) ? Ending.failed(NO_MAJORITY) : Optional.empty();
+    }
+    if (server.isBusy()) {
       return Optional.empty();
     }
     Duration poll = Durations.longer(POLL_MIN, Durations.divide(now.since(begunAt), 20));
@@ -74,7 +86,7 @@ final class PrimaryStart implements RequestTask {
       server.invalidate();
     } else if (context.isDue(now, warnAt)) {
       warnAt = Moment.NEVER;
-      context.log(Notice.Level.WARN, "the start waits", "no majority has confirmed the record");
+      context.log(Notice.Level.WARN, "the start waits", NO_MAJORITY);
     }
     return confirmed.isEmpty();
   }
@@ -176,5 +188,6 @@ final class PrimaryStart implements RequestTask {
   private void propose(Moment now, RecordChange change) {
     proposal = Optional.of(context.register().propose(change));
     warnAt = now.plus(MAJORITY_WARNING);
+    giveUpAt = now.plus(MAJORITY_TIMEOUT);
   }
 }
