@@ -705,6 +705,7 @@ public final class Simulation {
       awaitLiveness(present);
       return;
     }
+    database.ifPresent(it -> it.awaitEndOfStartWithoutMajority(present));
     if (held && world.verifier().unmetCondition(present).isPresent()) {
       world.scheduler().runUntil(world.now() + Duration.ofMinutes(1).toNanos());
     }

@@ -2,6 +2,7 @@ package heartbeat4j.sim.trials;
 
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.step.Event;
+import heartbeat4j.sim.checks.Exemption;
 import heartbeat4j.sim.database.DatabaseChaos;
 import heartbeat4j.sim.database.DatabaseLiveness;
 import heartbeat4j.sim.database.DatabaseOperator;
@@ -9,6 +10,7 @@ import heartbeat4j.sim.database.ReplicatedGroup;
 import heartbeat4j.sim.database.SimulatedDatabase;
 import heartbeat4j.sim.faults.Chaos;
 import heartbeat4j.sim.world.Machine;
+import heartbeat4j.sim.world.Time;
 import heartbeat4j.sim.world.World;
 import java.time.Duration;
 import java.util.List;
@@ -21,9 +23,13 @@ import java.util.function.Supplier;
  * repairs, and the checks after the healing. It has its own random generator.
  */
 public final class DatabaseTrial {
+  /** The specification's wait for a majority of the record. */
+  private static final long MAJORITY_WAIT = 60 * Time.SECOND;
+
   private final World world;
   private final Chaos chaos;
   private final Random random;
+  private final ReplicatedGroup group;
   private final SimulatedDatabase database;
   private final DatabaseChaos faults;
   private Supplier<List<NodeName>> members = List::of;
@@ -35,7 +41,8 @@ public final class DatabaseTrial {
     this.random = new Random(seed * 0x9E3779B97F4A7C15L + 102);
     var options = SimulatedDatabase.Options.draw(random, world.timing().deadtime());
     world.trace("database", options.toString());
-    this.database = ReplicatedGroup.install(world, random, options).database();
+    this.group = ReplicatedGroup.install(world, random, options);
+    this.database = group.database();
     this.faults = new DatabaseChaos(database, random, this::reboot);
   }
 
@@ -70,6 +77,20 @@ public final class DatabaseTrial {
   /** Why the database is not protected, if all machines are present. */
   public Optional<String> findFault(List<Machine> present) {
     return present.size() < members.get().size() ? Optional.empty() : liveness(0).findFault();
+  }
+
+  /** Without a majority of the record, the owner attempts a start from time to time, in vain. */
+  public void awaitEndOfStartWithoutMajority(List<Machine> present) {
+    if (group.findObstacle(present, present).orElse(null) != Exemption.RECORD_WITHOUT_MAJORITY
+        || present.stream().noneMatch(it -> it.scripts().runsScriptOf(ReplicatedGroup.NAME))) {
+      return;
+    }
+    world
+        .scheduler()
+        .await(
+            () -> world.verifier().unmetCondition(present).isEmpty(),
+            world.timing().keepalive().toNanos(),
+            MAJORITY_WAIT + world.limits().stop().toNanos());
   }
 
   /** Moves the group of a healthy cluster, and then makes its replica fail. */
