@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.protocol.model.Fixture;
 import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.policy.Monitor;
 import heartbeat4j.protocol.model.policy.ResourceTimeout;
 import heartbeat4j.protocol.model.policy.ScriptLimits;
 import heartbeat4j.protocol.model.resource.Group;
@@ -22,6 +23,7 @@ import heartbeat4j.protocol.model.status.GroupCondition;
 import heartbeat4j.protocol.model.status.Status.GroupState;
 import heartbeat4j.protocol.model.step.Action;
 import heartbeat4j.protocol.model.step.Outbox;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -461,6 +463,28 @@ class GroupRunnerTest {
     exitCodes.put("status ip", 4);
     driveTo(TargetState.WANTED);
     assertEquals(List.of("start ip", "start web"), calls);
+  }
+
+  @Test
+  void nothingIsAddedOnTopOfAResourceWhoseUnknownStatusHasTurnedOutToBeStopped() {
+    Duration interval = Fixture.seconds(5);
+    runner = runner(true);
+    Group line = runner.group();
+    List<Monitor> monitors =
+        List.of(new Monitor(line.name(), Optional.empty(), interval, interval, 3, 1, 1));
+    runner.applyReloadedLine(line, monitors);
+    running.add("ip");
+    exitCodes.put("status web", 4);
+    driveTo(TargetState.WANTED);
+    exitCodes.clear();
+    now = now.plus(interval);
+    driveTo(TargetState.WANTED);
+    assertEquals(List.of(), calls);
+
+    runner.applyReloadedLine(Fixture.group(ALICE, "ip", "web", "mail"), monitors);
+    driveTo(TargetState.WANTED);
+
+    assertEquals(List.of("start web", "start mail"), calls);
   }
 
   @ParameterizedTest

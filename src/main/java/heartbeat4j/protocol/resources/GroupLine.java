@@ -312,7 +312,9 @@ final class GroupLine {
     List<Resource> added = new ArrayList<>(missingResources());
     added.stream().filter(it -> !contains(current, it)).forEach(inserted::add);
     if (!added.isEmpty()) {
-      added.addAll(unprovenResources());
+      before.stream()
+          .filter(it -> contains(wanted, it) && !records.of(it).isStarted())
+          .forEach(added::add);
     }
     unstarted.removeAll(added);
     List<Resource> next = new ArrayList<>();
