@@ -306,7 +306,9 @@ final class DocumentedWaits {
   private boolean awaitsStartRetry(Ties ties, List<Machine> owners, List<Machine> online) {
     long remembered = HealthReport.FAILED_START_TIMEOUT.toNanos();
     boolean failedEverywhere =
-        online.stream().allMatch(it -> ties.includeAny(failedWithin(it, Verb.START, remembered)));
+        online.stream()
+            .filter(it -> hasAllCommits(it, ties.group()))
+            .allMatch(it -> ties.includeAny(failedWithin(it, Verb.START, remembered)));
     return owners.stream()
         .filter(it -> ties.includeAny(failedWithin(it, Verb.START, RETRY)))
         .anyMatch(
@@ -314,6 +316,11 @@ final class DocumentedWaits {
                 failedEverywhere
                     || it.scripts().runsAny(ties.group().name())
                     || world.verifier().flapHolds().mayHold(it, ties.moving()));
+  }
+
+  private boolean hasAllCommits(Machine machine, Group group) {
+    return world.databaseOf(group).stream()
+        .allMatch(it -> it.database().mayBePrimary(machine.name()));
   }
 
   /**
