@@ -305,8 +305,33 @@ public final class MissedChanges {
           .filter(it -> !report.runnable().contains(it.ofLine(policy.get())))
           .filter(it -> !report.runnable().contains(it.ofFirstResource()))
           .forEach(it -> barred.add(it.group()));
+      // The outdated node refuses a set because of a line that this node's file no longer has in
+      // it.
+      setsWithoutAnyOf(barred).stream()
+          .filter(it -> !report.runnable().contains(checksumOfSet(it)))
+          .forEach(it -> barred.addAll(groupsPreferring(it)));
     }
     return new OutdatedNodes.Entry(report.newer(), barred);
+  }
+
+  /** The preferred nodes of the resource sets; none unless those move as a whole. */
+  private List<NodeName> setsWithoutAnyOf(Collection<GroupName> groups) {
+    return policy.get().movesWholeResourceSets()
+        ? policy.get().nodes().stream()
+            .filter(it -> groupsPreferring(it).stream().noneMatch(groups::contains))
+            .toList()
+        : List.of();
+  }
+
+  private List<GroupName> groupsPreferring(NodeName node) {
+    return policy.get().groups().stream()
+        .filter(it -> it.preferredNode().equals(node))
+        .map(Group::name)
+        .toList();
+  }
+
+  private static String checksumOfSet(NodeName preferred) {
+    return ConfigChecksums.checksum("resource set of " + preferred);
   }
 
   private List<LineChecksums> lineChecksums() {
@@ -350,6 +375,7 @@ public final class MissedChanges {
             resources.isWanted(line.group()) ? line.ofFirstResource() : line.ofLine(policy.get()));
       }
     }
+    setsWithoutAnyOf(own.barred()).forEach(it -> runnable.add(checksumOfSet(it)));
     return runnable.size() > ChangeSummary.ENTRIES_MAX
         ? new TreeSet<>(List.of(ChangeSummary.MANY))
         : runnable;

@@ -20,8 +20,9 @@ public record ChangeReport(
    * The state of an outdated sender.
    *
    * @param newer a node that has the missed change
-   * @param runnable checksums of the groups that the sender may still run, or only {@link
-   *     ChangeSummary#MANY}; the receiver may have groups that the sender does not know
+   * @param runnable checksums of the groups and whole resource sets that the sender may still run,
+   *     or only {@link ChangeSummary#MANY}; the receiver may have groups that the sender does not
+   *     know
    */
   public record Outdated(NodeName newer, SortedSet<String> runnable) {
     public Outdated {
