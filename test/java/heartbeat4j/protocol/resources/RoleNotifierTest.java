@@ -164,6 +164,34 @@ class RoleNotifierTest {
     assertEquals("MASTER STOP", notifications.getLast());
   }
 
+  /** A daemon that has crashed may have left any role, including MASTER. */
+  @Test
+  void exitBeforeTheFirstRoleIsNotifiedAsStop() {
+    reloadWithRequiredCheck(new CheckName("primary"));
+    driveTo(TargetState.UNWANTED);
+
+    notifier.notifyExit();
+
+    assertEquals(
+        List.of(new Action.NotifyRole(WEB, Role.STOP, Optional.empty(), "the daemon is exiting")),
+        outbox.drainActions().stream()
+            .filter(it -> it instanceof Action.NotifyRole role && role.group().equals(WEB))
+            .toList());
+  }
+
+  @Test
+  void groupRemovedBeforeItsFirstRoleIsNotifiedAsStop() {
+    reloadWithRequiredCheck(new CheckName("primary"));
+    driveTo(TargetState.UNWANTED);
+
+    policy.replace(policy.get().withoutGroups(), policy.get().moves());
+    resources.onPolicyChanged();
+    notifier.onPolicyChanged();
+    driveTo(TargetState.UNWANTED);
+
+    assertEquals(List.of("? STOP"), notifications);
+  }
+
   @Test
   void ineligibleNodeSendsNoNotification() {
     NodeName carol = NodeName.of("carol");

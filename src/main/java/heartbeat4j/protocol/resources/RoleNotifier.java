@@ -28,7 +28,10 @@ public final class RoleNotifier {
   private final Outbox outbox;
   private final Map<GroupName, Role> notified = new LinkedHashMap<>();
 
-  /** The groups that this process has been allowed to own, or has found running. */
+  /**
+   * The groups that this process has been allowed to own, or has found running. Each ends with STOP
+   * even if it has had no role yet, because a daemon that crashed may have left one.
+   */
   private final Set<GroupName> involved = new LinkedHashSet<>();
 
   /** The groups that the present configuration allows this node to own. */
@@ -90,7 +93,7 @@ public final class RoleNotifier {
             .ifPresent(runner -> updateRole(runner, unhealthyReasons, exiting));
       }
     }
-    for (GroupName group : List.copyOf(notified.keySet())) {
+    for (GroupName group : List.copyOf(involved)) {
       if (resources.findRunner(group).isEmpty()) {
         notifyRole(group, Role.STOP, "it was removed from haresources");
         notified.remove(group);
@@ -101,8 +104,7 @@ public final class RoleNotifier {
 
   /** Reports STOP for every group, because the daemon exits without an orderly shutdown. */
   public void notifyExit() {
-    List.copyOf(notified.keySet())
-        .forEach(group -> notifyRole(group, Role.STOP, "the daemon is exiting"));
+    involved.forEach(group -> notifyRole(group, Role.STOP, "the daemon is exiting"));
   }
 
   private void updateRole(
