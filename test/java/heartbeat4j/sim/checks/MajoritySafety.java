@@ -3,6 +3,8 @@ package heartbeat4j.sim.checks;
 import static heartbeat4j.sim.checks.Exemption.PAUSED_HOST;
 import static heartbeat4j.sim.checks.Verifier.require;
 
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.policy.MemberList;
 import heartbeat4j.protocol.model.policy.Timing;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupName;
@@ -10,7 +12,9 @@ import heartbeat4j.protocol.model.resource.Verb;
 import heartbeat4j.sim.world.Machine;
 import heartbeat4j.sim.world.Time;
 import heartbeat4j.sim.world.World;
+import java.util.List;
 import java.util.function.ToLongBiFunction;
+import java.util.stream.Stream;
 
 /**
  * Checks that, with more than two nodes, only a node that receives heartbeats from a majority
@@ -70,6 +74,7 @@ public final class MajoritySafety {
     // A frozen machine cannot know how old its votes are.
     require(
         hasQuorum(machine, reached)
+            || keepsGroupUnderStoredLists(machine, group, limit)
             || world
                 .verifier()
                 .excuse(PAUSED_HOST, history.wasFrozen(machine, world.now() - limit)),
@@ -79,6 +84,18 @@ public final class MajoritySafety {
         Time.text(world.now()),
         reached - 1,
         world.machines().size() - 1);
+  }
+
+  /**
+   * A new member list counts only once the node has stored it. Until then, the monitors restart the
+   * services of a running group while a majority of each former list answers.
+   */
+  private boolean keepsGroupUnderStoredLists(Machine machine, GroupName group, long limit) {
+    List<MemberList> stored = machine.members().lists();
+    List<NodeName> reachable = reachable(machine, limit).map(Machine::name).toList();
+    return machine.scripts().runsAny(group)
+        && !stored.isEmpty()
+        && stored.stream().allMatch(list -> !list.quorum() || list.isMajority(reachable));
   }
 
   /** Fails if the machine has long been without a majority and is not stopping its groups. */
@@ -113,10 +130,14 @@ public final class MajoritySafety {
   }
 
   private long countReachable(Machine machine, long limit) {
-    return world.machines().stream()
+    return reachable(machine, limit)
         .filter(m -> machine.loadedFile().map(it -> it.nodes().contains(m.name())).orElse(true))
-        .filter(m -> m == machine || silence.applyAsLong(machine, m) <= limit)
         .count();
+  }
+
+  private Stream<Machine> reachable(Machine machine, long limit) {
+    return world.machines().stream()
+        .filter(m -> m == machine || silence.applyAsLong(machine, m) <= limit);
   }
 
   /** How long an owner must be silent before votes for it expire; at least eight keepalives. */

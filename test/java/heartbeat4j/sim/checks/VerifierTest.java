@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.policy.Failback;
 import heartbeat4j.protocol.model.policy.GroupMoves;
 import heartbeat4j.protocol.model.policy.MemberList;
@@ -29,6 +30,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -340,12 +342,62 @@ class VerifierTest {
     assertDoesNotThrow(() -> launchScript(carol, Verb.START));
   }
 
+  @Test
+  void restartNeedsNoMajorityOfAListThatIsNotStoredYet() {
+    loadFiveNodesOnAlice();
+    runFor(9, alice, bob);
+
+    assertDoesNotThrow(() -> launchScript(alice, Verb.START));
+  }
+
+  @Test
+  void restartWithoutAMajorityOfTheFormerListIsAViolation() {
+    loadFiveNodesOnAlice();
+    runFor(9, bob, carol);
+
+    assertViolation("has heard only 0 of 2", () -> launchScript(alice, Verb.START));
+  }
+
+  @Test
+  void restartWithoutAMajorityOfAStoredNewListIsAViolation() {
+    MemberList five = loadFiveNodesOnAlice();
+    alice.storeMembers(stateWith(List.of(withoutWitness().lists().getFirst(), five)));
+    runFor(9, alice, bob);
+
+    assertViolation("has heard only 1 of 2", () -> launchScript(alice, Verb.START));
+  }
+
+  @Test
+  void startOfAStoppedGroupWithAMajorityOfTheFormerListAloneIsAViolation() {
+    begin(world(0));
+    loadFiveNodesOnAlice();
+    runFor(9, alice, bob);
+
+    assertViolation("has heard only 1 of 2", () -> acquire(alice));
+  }
+
   // ---- helpers ----
+
+  /** Restarts alice with two more nodes in ha.cf. It has stored only the list of three nodes. */
+  private MemberList loadFiveNodesOnAlice() {
+    List<NodeName> nodes =
+        Stream.of("alice", "bob", "carol", "dave", "erin").map(NodeName::of).toList();
+    ClusterFile file = new ClusterFile(nodes, List.of(), true, false, false);
+    alice.crashDaemon();
+    alice.edit(file, List.of(WEB));
+    alice.start();
+    alice.storeMembers(withoutWitness());
+    return file.members();
+  }
 
   private MemberState withoutWitness() {
     MemberList former =
         new MemberList(new TreeSet<>(world.clusterSetup().names()), new TreeSet<>(), true);
-    return new MemberState(List.of(former), new TreeSet<>(), new TreeMap<>(), new TreeSet<>());
+    return stateWith(List.of(former));
+  }
+
+  private static MemberState stateWith(List<MemberList> lists) {
+    return new MemberState(lists, new TreeSet<>(), new TreeMap<>(), new TreeSet<>());
   }
 
   /** Advances time; the given machines exchange a heartbeat every second. */
