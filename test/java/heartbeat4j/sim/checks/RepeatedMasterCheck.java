@@ -103,6 +103,22 @@ final class RepeatedMasterCheck {
     known.receivedAt.put(sender, world.now());
   }
 
+  /** A new generation accepts a recording until it receives a real heartbeat of that peer. */
+  void onOlderHeartbeatReceived(Machine machine, Heartbeat heartbeat) {
+    Evidence known = evidenceOf(machine);
+    boolean mayAccept =
+        known.receivedAt.get(heartbeat.header().source()) < machine.generationStartedAt();
+    boolean reportsCopy =
+        heartbeat
+            .status()
+            .ownership()
+            .filter(it -> hasStance(it, Stance.FOUND) || hasStance(it, Stance.OWNING))
+            .isPresent();
+    if (mayAccept && reportsCopy) {
+      known.copyFoundAt = world.now();
+    }
+  }
+
   private static boolean hasStance(OwnershipReport report, Stance stance) {
     Stream<OwnershipReport.Entry> relayed =
         report.connectivity().stream()

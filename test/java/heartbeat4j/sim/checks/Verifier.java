@@ -221,6 +221,8 @@ public final class Verifier {
     if (previous.map(heartbeat::isNewerThan).orElse(true)) {
       heartbeats.onReceived(machine, heartbeat);
       repeatedMasters.onHeartbeatReceived(machine, heartbeat, previous);
+    } else {
+      repeatedMasters.onOlderHeartbeatReceived(machine, heartbeat);
     }
   }
 
