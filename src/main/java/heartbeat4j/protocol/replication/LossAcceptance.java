@@ -7,6 +7,7 @@ import heartbeat4j.protocol.replication.model.DatabaseState;
 import heartbeat4j.protocol.replication.model.DatabaseState.Data;
 import heartbeat4j.protocol.replication.model.LogPosition;
 import heartbeat4j.protocol.replication.model.ReplicationRecord;
+import heartbeat4j.protocol.replication.model.ReplicationRequest;
 import heartbeat4j.protocol.replication.model.Voters;
 import heartbeat4j.protocol.replication.register.Proposal;
 import heartbeat4j.protocol.replication.register.RecordChange;
@@ -27,9 +28,9 @@ final class LossAcceptance implements RequestTask {
   /** The lineages that its attempts have proposed; an attempt without an answer may have won. */
   private final Set<Long> created = new TreeSet<>();
 
-  LossAcceptance(ReplicationContext context, long shownVersion) {
+  LossAcceptance(ReplicationContext context, ReplicationRequest.AcceptLoss request) {
     this.context = context;
-    this.shownVersion = shownVersion;
+    this.shownVersion = request.version();
     context.server().invalidate();
   }
 

@@ -153,7 +153,7 @@ public final class Replication {
           case ReplicationRequest.Start _ -> new PrimaryStart(now, context);
           case ReplicationRequest.Stop _ -> new PrimaryStop(context);
           case ReplicationRequest.Copy _ -> new ReplicaCopy(context);
-          case ReplicationRequest.AcceptLoss(long version) -> new LossAcceptance(context, version);
+          case ReplicationRequest.AcceptLoss accepted -> new LossAcceptance(context, accepted);
           case ReplicationRequest.Status _ -> throw new IllegalArgumentException("not a task");
         };
     active = Optional.of(new Active(id, request, task));
