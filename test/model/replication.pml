@@ -1,5 +1,5 @@
 /*
- * Rules R1 to R7 of src/site/markdown/developers/replication-protocol.md, which also explains the
+ * Rules R1 to R8 of src/site/markdown/developers/replication-protocol.md, which also explains the
  * abstractions, over a record that changes atomically.
  *
  * Any node may try to start at any time, and may forget what it was doing after any step. That
@@ -20,6 +20,8 @@
 #define R5_VERSION       7
 #define R7_READ          8
 #define R7_STOP_FIRST    9
+#define R8_VERSION       10
+#define R8_NOT_PROMOTED  11
 
 #ifndef WITHOUT
 #define WITHOUT 0
@@ -58,6 +60,12 @@ byte required[N];
 byte step[N];
 byte peer[N];
 byte position[N];
+
+/*
+ * The claim that a node remembers: 1 + the former primary, or 0. A version never returns, so the
+ * claim is dropped when the version changes. It outlasts the start that has made it.
+ */
+byte claimed_from[N];
 
 /* What an observer of all nodes knows. */
 byte entries;        /* how many commits and promotions have happened */
@@ -105,7 +113,10 @@ inline observe() {
 
 inline raise_version() {
     for (i : 0 .. N - 1) {
-        same_version[i] = false
+        same_version[i] = false;
+#if RULE(R8_VERSION)
+        claimed_from[i] = 0
+#endif
     }
     i = 0
 }
@@ -140,7 +151,11 @@ end:
     :: d_step { /* R1 and R3 */
         step[self] == IDLE && data[self] == REPLICA_DATA && (NAMED(self) || !RULE(R3_REFUSE)) ->
         if
-        :: primary != self || RULE(R1_NAMED_PRIMARY) -> write_record(self, NOBODY)
+        :: primary != self || RULE(R1_NAMED_PRIMARY) ->
+            peer[self] = primary;
+            write_record(self, NOBODY);
+            claimed_from[self] = (peer[self] == self -> 0 : 1 + peer[self]);
+            peer[self] = 0
         :: else
         fi;
         step[self] = TAKEN_OVER
@@ -154,8 +169,18 @@ end:
         assert(!duplicate);
         timelines = timelines | BIT(TIMELINE(self));
         data[self] = PRIMARY_DATA;
+#if RULE(R8_NOT_PROMOTED)
+        claimed_from[self] = 0;
+#endif
         forget();
         observe()
+    }
+    :: d_step { /* R8 */
+        step[self] == IDLE && claimed_from[self] != 0 && primary == self ->
+        peer[self] = claimed_from[self] - 1;
+        claimed_from[self] = 0;
+        write_record(peer[self], self);
+        forget()
     }
     :: d_step { /* R2 */
         step[self] == IDLE && data[self] == PRIMARY_DATA && primary == self ->
