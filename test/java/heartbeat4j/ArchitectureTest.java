@@ -176,6 +176,7 @@ class ArchitectureTest {
       protocol.wire       java.io java.nio org.apache.commons.compress
       protocol.wire.auth  java.nio.charset org.bouncycastle
       linux               java.io java.net java.nio org.apache.commons.exec
+      linux.database      java.io java.net java.nio org.bouncycastle
       linux.link          java.io java.net java.nio
       linux.log           java.io java.net java.nio org.slf4j
       linux.threads

@@ -121,8 +121,7 @@ final class ControlDispatcher implements ControlHandler {
       case ControlRequest.Move move -> submitMove(move, pending);
       case ControlRequest.Clear(String group) ->
           submitCommand(new Event.OperatorCommand.Clear(new GroupName(group)), pending);
-      case ControlRequest.Administer command ->
-          submitCommand(toAdministerCommand(command), pending);
+      case ControlRequest.Administer command -> submitSetting(command, pending);
       case ControlRequest.Balancer _ -> components.director().replyWithStatus(reply);
       case ControlRequest.Weigh operatorCommand ->
           components.director().overrideWeight(operatorCommand, pending::tryBegin, pending::reply);
@@ -184,6 +183,22 @@ final class ControlDispatcher implements ControlHandler {
         engine ->
             engine.onOperatorCommand(
                 context.now(), effects.registerReplyCallback(reply), operatorCommand));
+  }
+
+  /** The standby of a primary's node is a planned move too. */
+  private void submitSetting(ControlRequest.Administer request, PendingRequest pending) {
+    Event.OperatorCommand command = toAdministerCommand(request);
+    Consumer<ControlAnswer> reply = answer -> pending.reply(labelTranslator().label(answer));
+    carryOut(
+        pending,
+        engine ->
+            ReplicaRequests.findRefusal(
+                    request, context.configuration().self(), components.replication().views())
+                .ifPresentOrElse(
+                    it -> reply.accept(new ControlAnswer.Refused(it)),
+                    () ->
+                        engine.onOperatorCommand(
+                            context.now(), effects.registerReplyCallback(reply), command)));
   }
 
   /** The core refuses a stale replica for its failing check; the database's reason is added. */

@@ -25,6 +25,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /** Connects the replication to the event loop, the engine and this host. */
@@ -45,6 +46,16 @@ final class RealReplicationHost implements ReplicationHost {
       @Override
       public List<NodeName> deadPeers() {
         return engine.deadPeers();
+      }
+
+      @Override
+      public Set<NodeName> standbyNodes() {
+        return engine.standbyNodes();
+      }
+
+      @Override
+      public boolean owns(GroupName group) {
+        return engine.owns(group);
       }
 
       @Override

@@ -4,14 +4,18 @@ import heartbeat4j.daemon.control.ControlAnswer;
 import heartbeat4j.daemon.control.ControlRequest;
 import heartbeat4j.daemon.control.ControlRequest.CopyResult;
 import heartbeat4j.daemon.replication.ReplicationManager.Reply;
+import heartbeat4j.protocol.model.AdminSetting;
 import heartbeat4j.protocol.model.ControlCharacters;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.status.DatabaseStatus;
 import heartbeat4j.protocol.model.status.StatusDocument;
 import heartbeat4j.protocol.replication.model.ReplicationRequest;
+import heartbeat4j.protocol.replication.model.ReplicationView;
+import heartbeat4j.protocol.replication.status.DatabaseAssessment;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -90,6 +94,21 @@ final class ReplicaRequests {
     }
     return new ControlAnswer.Ok(
         Stream.concat(Stream.of(firstLines), Stream.of(text)).filter(it -> !it.isEmpty()).toList());
+  }
+
+  /** Refuses the standby of a primary's node while its synchronous replica fails a check. */
+  static Optional<String> findRefusal(
+      ControlRequest.Administer request, NodeName self, List<ReplicationView> views) {
+    if (!request.on()
+        || !AdminSetting.Kind.parse(request.kind())
+            .equals(Optional.of(AdminSetting.Kind.STANDBY))) {
+      return Optional.empty();
+    }
+    String node = request.target().isEmpty() ? self.text() : request.target();
+    return views.stream()
+        .flatMap(it -> DatabaseAssessment.findObstacleToLeaving(it, node).stream())
+        .map(ControlCharacters::toSpaces)
+        .findFirst();
   }
 
   /** Adds to a refusal of the move why the target cannot become primary, if it cannot. */

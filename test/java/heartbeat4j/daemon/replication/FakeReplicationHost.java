@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -121,6 +122,16 @@ final class FakeReplicationHost implements ReplicationHost, CoreState {
   @Override
   public List<NodeName> deadPeers() {
     return List.of();
+  }
+
+  @Override
+  public Set<NodeName> standbyNodes() {
+    return Set.of();
+  }
+
+  @Override
+  public boolean owns(GroupName group) {
+    return false;
   }
 
   @Override

@@ -49,7 +49,7 @@ class ReplicationManagerTest {
   private static final Resource RESOURCE = Resource.parse(DATABASE);
   private static final NodeName ALICE = NodeName.of("alice");
   private static final NodeName BOB = NodeName.of("bob");
-  private static final Duration LIMIT = Duration.ofHours(1);
+  private static final Duration LIMIT = Duration.ofSeconds(50);
   private static final Ballot HIGH = new Ballot(1L << 50, 1);
   private static final ReplicationRecord RECORD =
       new ReplicationRecord(

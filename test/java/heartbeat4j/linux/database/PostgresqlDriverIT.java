@@ -7,7 +7,6 @@ import static heartbeat4j.linux.database.PostgresqlNode.shell;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.linux.HelperProcess;
@@ -27,6 +26,7 @@ import heartbeat4j.protocol.replication.model.DriverOperation.Start;
 import heartbeat4j.protocol.replication.model.DriverOperation.Stop;
 import heartbeat4j.protocol.replication.model.LogPosition;
 import heartbeat4j.protocol.replication.model.Requirement;
+import heartbeat4j.protocol.replication.model.UnmetCondition;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -283,7 +283,9 @@ class PostgresqlDriverIT {
     Files.writeString(
         alice.instance.configDirectory().resolve("pg_hba.conf"), "local all all reject");
     alice.done(new Start());
-    assertContains("pg_hba.conf", assertThrows(IOException.class, alice::inspect).getMessage());
+    DatabaseState refusing = alice.await(it -> it.readiness().has(UnmetCondition.Kind.NO_SESSION));
+    assertEquals(Activity.INACCESSIBLE, refusing.activity());
+    assertContains("pg_hba.conf", refusing.readiness().unmet().getFirst().cause());
 
     alice.done(new Stop());
     assertEquals(Data.PRIMARY, alice.inspect().data());

@@ -139,8 +139,9 @@ class PostgresqlFormatsTest {
 
   @Test
   void logUpToTheForkCanFollowAndLogBeyondItHasDiverged() {
-    TimelineHistory history = TimelineHistory.parse("1\t0/3000\tno target\n\n3\t0/5000\treason\n");
-    SourceServer source = new SourceServer("a:1", "7", at(4, 0x6000), 4, 0x2000, history);
+    String text = "1\t0/3000\tno target\n\n3\t0/5000\treason\n";
+    TimelineHistory history = TimelineHistory.parse(text);
+    SourceServer source = new SourceServer("a:1", "7", at(4, 0x6000), 4, 0x2000, text);
     TimelineHistory otherThird = TimelineHistory.parse("1\t0/2800\treason\n");
 
     assertEquals(Outcome.DONE, source.compare(at(1, 0x3000), FIRST, true));
@@ -174,6 +175,7 @@ class PostgresqlFormatsTest {
         new DatabaseState.Primary(
             new Requirement.Replica(BOB),
             3,
+            731,
             List.of(new DatabaseState.Session(BOB, false, true, 0x30, 0x20, 0)),
             Optional.empty()),
         primary);
@@ -193,7 +195,10 @@ class PostgresqlFormatsTest {
   }
 
   private static DatabaseState.Primary primary(String... senders) throws IOException {
-    List<String> lines = new ArrayList<>(List.of("server|f|0/40|16777216|f|||3|on|on|\"bob\"||"));
+    List<String> lines =
+        new ArrayList<>(
+            List.of(
+                "server|f|0/40|16777216|f|||3|on|on|\"bob\"|||731|latest|2027-01-04 10:00:00+00"));
     for (String sender : senders) {
       lines.add("sender|" + sender);
     }

@@ -176,7 +176,7 @@ class PostgresqlSafetyIT {
 
     try (DatabaseDriver driver = new PostgresqlDriver(alice.instance)) {
       assertTrue(driver.inspect(alice.members).isRunningAsPrimary());
-      assertThrows(IOException.class, () -> driver.inspect(alice.members));
+      assertEquals(DatabaseState.Activity.INACCESSIBLE, driver.inspect(alice.members).activity());
     }
   }
 
@@ -238,6 +238,7 @@ class PostgresqlSafetyIT {
     bob.done(new Rewind(alice.source()));
 
     bob.forgetPositions();
+    assertEquals(1, bob.inspect().logEnd().timeline());
     bob.follow(alice);
   }
 

@@ -307,7 +307,7 @@ final class DocumentedWaits {
     long remembered = HealthReport.FAILED_START_TIMEOUT.toNanos();
     boolean failedEverywhere =
         online.stream()
-            .filter(it -> hasAllCommits(it, ties.group()))
+            .filter(it -> mayBePrimary(it, ties.group()))
             .allMatch(it -> ties.includeAny(failedWithin(it, Verb.START, remembered)));
     return owners.stream()
         .filter(it -> ties.includeAny(failedWithin(it, Verb.START, RETRY)))
@@ -318,7 +318,7 @@ final class DocumentedWaits {
                     || world.verifier().flapHolds().mayHold(it, ties.moving()));
   }
 
-  private boolean hasAllCommits(Machine machine, Group group) {
+  private boolean mayBePrimary(Machine machine, Group group) {
     return world.databaseOf(group).stream()
         .allMatch(it -> it.database().mayBePrimary(machine.name()));
   }

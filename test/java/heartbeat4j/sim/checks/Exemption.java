@@ -47,6 +47,9 @@ public enum Exemption {
   COMMITS_ON_ABSENT_NODE(
       "If only an absent node has the newest commits, the group runs nowhere until that node"
           + " returns, or an operator accepts the loss."),
+  COPY_NOT_KNOWN_COMPLETE(
+      "A node that the record does not name counts as stale, even if it happens to have every"
+          + " commit."),
   RECORD_WITHOUT_MAJORITY("No node becomes primary without a majority of the voters."),
   SERVICE_CRASH("A monitored service has crashed | its failed checks, plus 60 s if it keeps"),
 

@@ -24,6 +24,10 @@ import java.util.stream.Stream;
  * The record in force is the one with the highest ballot that a majority of its voters has stored.
  */
 final class CommitLedger {
+  /** A change of the primary in the record, and the daemon and the data with which it was made. */
+  private record Takeover(
+      NodeName from, Optional<SimulatedMember> daemon, DataDirectory directory) {}
+
   private final SimulatedDatabase database;
 
   /** The copies that have stored each ballot above the one in force. */
@@ -37,6 +41,10 @@ final class CommitLedger {
   private Ballot ballot = Ballot.NONE;
   private ReplicationRecord record;
   private WalRecord newest;
+
+  /** The last takeover, while the version of the record is the one that it has written. */
+  private Optional<Takeover> takeover = Optional.empty();
+
   private int acceptedLosses;
   private long commits;
   private long rewinds;
@@ -79,6 +87,21 @@ final class CommitLedger {
   boolean hasEveryCommit(NodeName node) {
     DataDirectory directory = database.server(node).directory();
     return belongsToLineage(directory) && directory.holds(newest);
+  }
+
+  /**
+   * The former primary, if the daemon that has replaced it still runs and has not promoted its
+   * server.
+   */
+  Optional<NodeName> primaryBeforeUnusedClaim() {
+    NodeName claimant = record.primary();
+    return takeover
+        .filter(it -> it.daemon.isPresent() && it.daemon.equals(database.member(claimant)))
+        .filter(
+            it ->
+                it.directory.data == Data.REPLICA
+                    && it.directory.equals(database.server(claimant).directory()))
+        .map(Takeover::from);
   }
 
   // ---- commits ----
@@ -187,7 +210,15 @@ final class CommitLedger {
     if (chosen.version() != before.version() || !chosen.voters().equals(before.voters())) {
       database.trace("record", chosen.toString());
     }
-    takeovers += chosen.primary().equals(before.primary()) ? 0 : 1;
+    if (!chosen.primary().equals(before.primary())) {
+      takeovers++;
+      DataDirectory directory = database.server(chosen.primary()).directory();
+      takeover =
+          Optional.of(new Takeover(before.primary(), database.member(chosen.primary()), directory))
+              .filter(_ -> chosen.replica().isEmpty() && chosen.lineage().equals(before.lineage()));
+    } else if (chosen.version() != before.version()) {
+      takeover = Optional.empty();
+    }
     if (chosen.lineage().number() != before.lineage().number()) {
       acceptLoss(chosen.primary());
     } else {

@@ -55,6 +55,25 @@ public final class DatabaseChaos {
     repeat(4, 4, "OPERATOR may replace its data", this::replaceDirectory);
     repeat(4, 6, "OPERATOR runs ha replica copy", it -> copy(it.name()));
     repeat(5, 10, "OPERATOR runs ha replica accept-loss", it -> acceptLoss(database, it.name()));
+    beginHostConditions();
+  }
+
+  private void beginHostConditions() {
+    repeat(
+        4,
+        6,
+        "SETTINGS ARE UNWRITABLE",
+        it -> {
+          it.host().settingsUnwritableUntil = soon();
+          it.host().unwritableIsReported = random.nextBoolean();
+        });
+    repeat(3, 3, "PROMOTIONS FAIL", it -> it.host().promotionFailsUntil = soon());
+    repeat(4, 8, "PACKAGE IS UPGRADED", it -> it.upgradeUntil(soon()));
+    repeat(5, 8, "PROGRAM IS REPLACED", it -> it.host().programReplaced = it.isRunning());
+    repeat(5, 8, "SESSIONS ARE REFUSED", it -> it.host().sessionsRefusedUntil = soon());
+    repeat(5, 8, "LIBRARY IS MISSING", it -> it.host().libraryMissingUntil = soon());
+    repeat(4, 6, "REPLAY IS HELD UP", it -> it.holdReplayUntil(soon()));
+    repeat(6, 8, "RECOVERY HANGS", it -> it.host().recoveryHangsUntil = soon());
   }
 
   /** In one of so many runs, the fault recurs about every so many timeouts. */

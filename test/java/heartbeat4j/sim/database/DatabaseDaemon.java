@@ -70,6 +70,7 @@ public final class DatabaseDaemon implements DaemonHost {
       member.configure(group.settingsOf(machine, file, suspended));
     }
     member.setDeadMembers(engine.deadPeers());
+    member.setStandbyMembers(engine.standbyNodes());
     if (reloaded || !engine.generation().equals(generation)) {
       generation = engine.generation();
       eligibility.ifPresent(it -> reportEligibility(it.eligible(), it.reason()));
@@ -90,7 +91,7 @@ public final class DatabaseDaemon implements DaemonHost {
     ReplicationRequest request =
         switch (job.verb()) {
           case START -> new ReplicationRequest.Start();
-          case STOP -> new ReplicationRequest.Stop();
+          case STOP -> ReplicationRequest.Stop.forJob(engine.owns(job.group()), job.limit());
           case STATUS -> new ReplicationRequest.Status();
         };
     long id = member.request(request, reply -> finish(job.job(), resultOf(job.verb(), reply)));

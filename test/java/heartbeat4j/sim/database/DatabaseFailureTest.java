@@ -336,6 +336,8 @@ class DatabaseFailureTest {
 
   /** In a switchover, alice receives bob's new timeline, but no member can store that position. */
   private void restoreToBeforeUnrecordedPromotion(List<Machine> rebooted) {
+    // The backup must lack no commit, only the new timeline.
+    database.pauseClientsUntil(world.now() + 20 * SECOND);
     alice.submitCommand(new OperatorCommand.Standby(Holdings.ALL));
     runUntil(() -> database.record().primary().equals(bob.name()));
     DataDirectory backup = server(bob).directory().copy();

@@ -104,8 +104,16 @@ public final class ReplicatedGroup implements Surroundings {
    * @param owners those of them that could otherwise take the group
    */
   public Optional<Exemption> findObstacle(List<Machine> present, List<Machine> owners) {
-    if (owners.stream().noneMatch(it -> database.mayBePrimary(it.name()))) {
+    if (owners.stream().noneMatch(it -> database.hasAllCommits(it.name()))) {
       return Optional.of(Exemption.COMMITS_ON_ABSENT_NODE);
+    }
+    // Only the named node can return the record to the former primary.
+    NodeName named = database.record().primary();
+    boolean reachable = present.stream().anyMatch(it -> it.name().equals(named));
+    if (owners.stream()
+        .map(Machine::name)
+        .noneMatch(it -> database.mayBePrimary(it) && (reachable || database.record().names(it)))) {
+      return Optional.of(Exemption.COPY_NOT_KNOWN_COMPLETE);
     }
     return Optional.of(Exemption.RECORD_WITHOUT_MAJORITY)
         .filter(_ -> !database.isMajority(present.stream().map(Machine::name).toList()));

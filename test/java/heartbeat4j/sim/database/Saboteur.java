@@ -79,10 +79,13 @@ final class Saboteur {
             new DatabaseState.Primary(
                 primary.requirement(),
                 primary.waitingCommits(),
+                primary.oldestWaiting(),
                 primary.sessions().stream()
                     .map(it -> at(it, caughtUp ? end : Math.min(end, it.flushed())))
                     .toList(),
-                primary.hazard())));
+                primary.hazard())),
+        state.readiness(),
+        state.progress());
   }
 
   private static Session at(Session session, long offset) {

@@ -169,11 +169,19 @@ public final class SimulatedDatabase {
     return files.get(host);
   }
 
-  /** Whether the record in force names the node, and the node really has every commit. */
+  /** Whether the node's disk really holds every commit, whatever the record says. */
+  public boolean hasAllCommits(NodeName node) {
+    return ledger.hasEveryCommit(node) && !ledger.isSubstituted(node);
+  }
+
+  /**
+   * Whether the node has all commits, and the cluster can know that: the record names it, or did so
+   * before a claim that no promotion has followed.
+   */
   public boolean mayBePrimary(NodeName node) {
-    return ledger.record().names(node)
-        && ledger.hasEveryCommit(node)
-        && !ledger.isSubstituted(node);
+    return hasAllCommits(node)
+        && (ledger.record().names(node)
+            || ledger.primaryBeforeUnusedClaim().equals(Optional.of(node)));
   }
 
   /** Whether these hosts have the copies of a majority of the voters. */

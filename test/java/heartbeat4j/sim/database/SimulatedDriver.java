@@ -18,6 +18,7 @@ import java.util.function.Consumer;
 final class SimulatedDriver {
   private static final long CHECKPOINT_LIMIT = 20 * SECOND;
   private static final Outcome FAILED = new Outcome.Failed("of a simulated fault");
+  private static final Outcome UNWRITABLE = new Outcome.Failed("the settings cannot be written");
   private static final Outcome NO_SOURCE = new Outcome.Failed("the source does not fit");
   private static final Outcome LOG_IS_GONE = new Outcome.NeedsCopy("the log has been recycled");
 
@@ -52,8 +53,11 @@ final class SimulatedDriver {
 
   private void perform(DriverOperation operation, Consumer<Outcome> finish) {
     switch (operation) {
-      case DriverOperation.Require(Requirement requirement) -> finish.accept(require(requirement));
-      case DriverOperation.Start _ -> finish.accept(outcome(server.start()));
+      case DriverOperation.Require(Requirement requirement) ->
+          finish.accept(canStore(requirement) ? require(requirement) : UNWRITABLE);
+      case DriverOperation.PreparePromotion _ ->
+          finish.accept(canWrite() ? outcome(server.isRunning()) : UNWRITABLE);
+      case DriverOperation.Start _ -> finish.accept(start());
       case DriverOperation.Stop _ -> stop(finish);
       case DriverOperation.Promote _ -> finish.accept(outcome(server.promote()));
       case DriverOperation.Checkpoint _ -> checkpoint(finish);
@@ -63,6 +67,22 @@ final class SimulatedDriver {
       case DriverOperation.Rewind(Source source) -> rewind(source, finish);
       case DriverOperation.Copy(Source source) -> copy(source, finish);
     }
+  }
+
+  private boolean canWrite() {
+    return !server.host().lasts(server.host().settingsUnwritableUntil);
+  }
+
+  private boolean canStore(Requirement requirement) {
+    return canWrite()
+        || (requirement.equals(server.directory().requirement)
+            && server.directory().override.isEmpty());
+  }
+
+  private Outcome start() {
+    return outcome(
+        server.isRunning()
+            || (!server.host().lasts(server.host().packageChangingUntil) && server.start()));
   }
 
   private static Outcome outcome(boolean succeeded) {
@@ -110,10 +130,13 @@ final class SimulatedDriver {
     if (!directory.isUsable() || server.isRunningAsPrimary()) {
       return outcome(false);
     }
+    if (!canStore(Requirement.BLOCKED) || !(canWrite() || address.equals(directory.upstream))) {
+      return UNWRITABLE;
+    }
     directory.data = Data.REPLICA;
     directory.upstream = address;
     require(Requirement.BLOCKED);
-    return outcome(server.start());
+    return start();
   }
 
   private Optional<DataDirectory> find(Source source) {

@@ -19,6 +19,7 @@ import heartbeat4j.protocol.replication.model.ReplicationView;
 import heartbeat4j.protocol.replication.model.StoredCopy;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
@@ -43,6 +44,7 @@ public final class SimulatedMember {
   private final Map<Long, Consumer<ReplicationAction.Reply>> requests = new TreeMap<>();
   private ReplicationSettings settings;
   private List<NodeName> deadMembers = List.of();
+  private Set<NodeName> standbyMembers = Set.of();
   private long lastRequest;
   private boolean storing;
   private boolean inspecting;
@@ -110,6 +112,13 @@ public final class SimulatedMember {
     if (!members.equals(deadMembers)) {
       deadMembers = members;
       step(new ReplicationEvent.DeadMembersChanged(members));
+    }
+  }
+
+  void setStandbyMembers(Set<NodeName> members) {
+    if (!members.equals(standbyMembers)) {
+      standbyMembers = members;
+      step(new ReplicationEvent.StandbyMembersChanged(members));
     }
   }
 

@@ -42,6 +42,7 @@ public final class SimulatedServer {
 
   private final SimulatedDatabase database;
   private final NodeName name;
+  private final HostConditions host;
   private final List<Commit> waiting = new ArrayList<>();
   private final SortedMap<NodeName, WalStream> senders = new TreeMap<>();
   private Optional<WalStream> receiver = Optional.empty();
@@ -69,6 +70,8 @@ public final class SimulatedServer {
   private long hungUntil;
   private long checkpointerPausedUntil;
   private long portBlockedUntil;
+  private long recoveryEndsAt;
+  private long replayedAt;
 
   /** While the server runs in this incarnation, it cannot stream. */
   private long stalledIncarnation = -1;
@@ -76,6 +79,11 @@ public final class SimulatedServer {
   SimulatedServer(SimulatedDatabase database, NodeName name) {
     this.database = database;
     this.name = name;
+    this.host = new HostConditions(database);
+  }
+
+  HostConditions host() {
+    return host;
   }
 
   public NodeName name() {
@@ -166,6 +174,7 @@ public final class SimulatedServer {
     if (directory.data == Data.PRIMARY) {
       onBecomingPrimary();
     }
+    recoveryEndsAt = database.now() + host.recoveryNanos;
     later(database.duration(100 * MILLISECOND), this::finishStart);
     return true;
   }
@@ -178,7 +187,10 @@ public final class SimulatedServer {
   }
 
   private void finishStart() {
-    if (phase == Phase.STARTING) {
+    if (phase == Phase.STARTING
+        && (host.lasts(recoveryEndsAt) || host.lasts(host.recoveryHangsUntil))) {
+      later(200 * MILLISECOND, this::finishStart);
+    } else if (phase == Phase.STARTING) {
       phase = Phase.READY;
       if (directory.data == Data.PRIMARY) {
         writeCheckpoint();
@@ -248,6 +260,7 @@ public final class SimulatedServer {
     properlyReleasedUpTo = 0;
     partialBytes = 0;
     hungUntil = 0;
+    host.onServerEnded();
     if (wasPrimary) {
       database.surroundings().onRoleChanged(name);
     }
@@ -255,7 +268,9 @@ public final class SimulatedServer {
 
   /** Returns whether the request was accepted. The replica first replays all that it has. */
   boolean promote() {
-    if (phase == Phase.READY && directory.data == Data.REPLICA) {
+    if (phase == Phase.PROMOTING) {
+      host.replayHeldUntil = 0;
+    } else if (phase == Phase.READY && directory.data == Data.REPLICA) {
       phase = Phase.PROMOTING;
       later(database.duration(5 * MILLISECOND), this::leaveUpstream);
     }
@@ -271,6 +286,14 @@ public final class SimulatedServer {
 
   private void finishPromotion() {
     if (phase != Phase.PROMOTING) {
+      return;
+    }
+    if (host.lasts(host.replayHeldUntil)) {
+      later(100 * MILLISECOND, this::finishPromotion);
+      return;
+    }
+    if (host.lasts(host.promotionFailsUntil)) {
+      crash();
       return;
     }
     database.ledger().onBecomingPrimary(this);
@@ -446,9 +469,23 @@ public final class SimulatedServer {
   void onReceived(WalRecord record, long moreBytes) {
     directory.flushed = record;
     partialBytes = moreBytes;
-    later(
-        database.duration(10 * MILLISECOND),
-        () -> replayed = record.end() > replayed.end() ? record : replayed);
+    later(database.duration(10 * MILLISECOND), () -> replay(record));
+  }
+
+  private void replay(WalRecord record) {
+    if (!host.lasts(host.replayHeldUntil) && record.end() > replayed.end()) {
+      replayed = record;
+      replayedAt = database.now();
+    }
+  }
+
+  /** A query on the replica conflicts with the replay until that time. */
+  void holdReplayUntil(long time) {
+    if (phase == Phase.READY && directory.data == Data.REPLICA) {
+      host.replayHeldUntil = time;
+      replayedAt = database.now();
+      later(time - database.now(), () -> replay(directory.flushed));
+    }
   }
 
   // ---- inspection ----
@@ -460,8 +497,14 @@ public final class SimulatedServer {
           case STARTING, STOPPING -> isWorking() ? Activity.BUSY : Activity.UNRESPONSIVE;
           case READY, PROMOTING -> isWorking() ? Activity.READY : Activity.UNRESPONSIVE;
         };
+    if (activity == Activity.READY && host.lasts(host.sessionsRefusedUntil)) {
+      activity = Activity.INACCESSIBLE;
+    }
     boolean ready = activity == Activity.READY;
-    boolean known = directory.isUsable() && (ready || activity == Activity.STOPPED);
+    boolean known =
+        directory.isUsable() && activity != Activity.BUSY && activity != Activity.UNRESPONSIVE;
+    boolean stalled =
+        ready && host.lasts(host.replayHeldUntil) && database.now() > replayedAt + 10 * SECOND;
     boolean replica = directory.data == Data.REPLICA;
     WalRecord secured = ready && replica ? replayed : directory.flushed;
     return new DatabaseState(
@@ -475,13 +518,16 @@ public final class SimulatedServer {
         address(),
         replica ? directory.upstream : "",
         ready && receiver.isPresent(),
-        ready && !replica ? Optional.of(inspectPrimary()) : Optional.empty());
+        ready && !replica ? Optional.of(inspectPrimary()) : Optional.empty(),
+        host.report(isRunning(), stalled),
+        isRunning() ? Math.min(database.now(), recoveryEndsAt) : 0);
   }
 
   private DatabaseState.Primary inspectPrimary() {
     return new DatabaseState.Primary(
         loaded.requirement(),
         waiting.size(),
+        waiting.isEmpty() ? 0 : waiting.getFirst().record().end(),
         senders.values().stream().map(WalStream::session).toList(),
         Optional.empty());
   }
@@ -527,7 +573,18 @@ public final class SimulatedServer {
     }
   }
 
+  /** As an upgrade of its package does: it stops the server, and replaces the program. */
+  void upgradeUntil(long time) {
+    shutDown();
+    host.packageChangingUntil = time;
+  }
+
   void heal() {
+    host.heal();
+    recoveryEndsAt = Math.min(recoveryEndsAt, database.now());
+    if (phase == Phase.READY && directory.data == Data.REPLICA) {
+      replay(directory.flushed);
+    }
     hungUntil = 0;
     checkpointerPausedUntil = 0;
     portBlockedUntil = 0;

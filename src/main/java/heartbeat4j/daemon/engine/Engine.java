@@ -44,6 +44,7 @@ import heartbeat4j.protocol.wire.MessageCodec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 
@@ -463,6 +464,15 @@ public final class Engine implements EventLoop.Driven {
   /** See {@link Node#isEnabledAndManaged}. */
   public boolean isEnabledAndManaged(GroupName group, Resource resource) {
     return node.isEnabledAndManaged(group, resource);
+  }
+
+  public Set<NodeName> standbyNodes() {
+    return node.standbyNodes();
+  }
+
+  /** See {@link Node#owns}. */
+  public boolean owns(GroupName group) {
+    return node.owns(group);
   }
 
   /** Whether the resource belongs to a line that may be active on this node. */

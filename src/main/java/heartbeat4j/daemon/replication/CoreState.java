@@ -5,6 +5,7 @@ import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.resource.Resource;
 import java.util.List;
+import java.util.Set;
 
 /** What the replication reads from the core, on the event loop's thread. */
 public interface CoreState {
@@ -12,6 +13,11 @@ public interface CoreState {
   Generation generation();
 
   List<NodeName> deadPeers();
+
+  Set<NodeName> standbyNodes();
+
+  /** Whether this node owns the group, and is not giving it up. */
+  boolean owns(GroupName group);
 
   /** Whether this node knows that the resource is neither in maintenance nor disabled. */
   boolean isEnabledAndManaged(GroupName group, Resource resource);

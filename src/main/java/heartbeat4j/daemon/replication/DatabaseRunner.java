@@ -18,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -54,6 +55,8 @@ final class DatabaseRunner {
 
   /** What the rules have been told. */
   private List<NodeName> deadMembers = List.of();
+
+  private Set<NodeName> standbyMembers = Set.of();
 
   /** The load, stores and operations that have not ended; inspections change nothing. */
   private int changesInProgress;
@@ -131,6 +134,13 @@ final class DatabaseRunner {
     if (isLoaded() && !members.equals(deadMembers)) {
       deadMembers = members;
       step(new ReplicationEvent.DeadMembersChanged(members));
+    }
+  }
+
+  void setStandbyMembers(Set<NodeName> members) {
+    if (isLoaded() && !members.equals(standbyMembers)) {
+      standbyMembers = members;
+      step(new ReplicationEvent.StandbyMembersChanged(members));
     }
   }
 

@@ -8,6 +8,7 @@ import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.message.Body;
 import heartbeat4j.protocol.model.message.Message;
+import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.resource.JobId;
 import heartbeat4j.protocol.model.resource.ScriptResult;
 import heartbeat4j.protocol.model.resource.Verb;
@@ -21,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Keeps one {@link DatabaseRunner} for each database of haresources, and for any other that the
@@ -48,6 +50,7 @@ public final class ReplicationManager implements AutoCloseable {
 
   private Configuration configuration;
   private Generation generation = Generation.UNKNOWN;
+  private Predicate<GroupName> isOwned = _ -> false;
   private boolean shuttingDown;
 
   public ReplicationManager(ReplicationHost host, Configuration configuration) {
@@ -87,6 +90,7 @@ public final class ReplicationManager implements AutoCloseable {
     }
     boolean rejoined = !generation.equals(core.generation());
     generation = core.generation();
+    isOwned = core::owns;
     for (DatabaseRunner runner : List.copyOf(runners.values())) {
       boolean listed = isListed(runner);
       runner.setSuspended(
@@ -94,6 +98,7 @@ public final class ReplicationManager implements AutoCloseable {
               || !listed
               || !core.isEnabledAndManaged(runner.database().group(), runner.resource()));
       runner.setDeadMembers(core.deadPeers());
+      runner.setStandbyMembers(core.standbyNodes());
       if (rejoined) {
         runner.reportEligibility();
       }
@@ -163,7 +168,7 @@ public final class ReplicationManager implements AutoCloseable {
     long id =
         runner.submit(
             new DatabaseRunner.Pending(
-                requestOf(job.verb()),
+                requestOf(job),
                 reply -> finish.accept(resultOf(job.verb(), reply)),
                 host.now().plus(job.limit()),
                 () -> finish.accept(timeoutResult(runner))));
@@ -189,10 +194,10 @@ public final class ReplicationManager implements AutoCloseable {
         /* prefersIpv6= */ false);
   }
 
-  private static ReplicationRequest requestOf(Verb verb) {
-    return switch (verb) {
+  private ReplicationRequest requestOf(Action.RunScript job) {
+    return switch (job.verb()) {
       case START -> new ReplicationRequest.Start();
-      case STOP -> new ReplicationRequest.Stop();
+      case STOP -> ReplicationRequest.Stop.forJob(isOwned.test(job.group()), job.limit());
       case STATUS -> new ReplicationRequest.Status();
     };
   }

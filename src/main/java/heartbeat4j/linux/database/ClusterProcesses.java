@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * Finds and ends the processes of one cluster. They are recognised by their name and working
@@ -24,10 +25,18 @@ final class ClusterProcesses {
   static final int SIGHUP = 1;
   static final int SIGINT = 2;
   static final int SIGQUIT = 3;
+  static final int SIGUSR1 = 10;
   static final int SIGCONT = 18;
 
   static final Set<String> SERVER_NAMES = Set.of("postgres", "postmaster");
   static final Set<String> TRANSFER_NAMES = Set.of("pg_rewind", "pg_basebackup");
+
+  // The titles of a server's processes. That of a session has its client's address and its state.
+  static final Pattern STARTUP = Pattern.compile(": startup( (recovering|waiting|performing).*)?$");
+  static final Pattern CHECKPOINTER = Pattern.compile(": checkpointer( performing.*)?$");
+  static final Pattern SENDER = Pattern.compile(": walsender ");
+  static final Pattern ACTIVE_SESSION =
+      Pattern.compile("^(?!.*: walsender ).*(\\[local]|\\([0-9]+\\))(?! idle$)");
 
   private static final Duration AFTER_KILL_MAX = Duration.ofSeconds(10);
   private static final Duration POLL_MIN = Duration.ofMillis(2);
@@ -45,16 +54,11 @@ final class ClusterProcesses {
    */
   record Entry(long pid, String name, long startTicks, boolean suspended) {
     static Optional<Entry> of(long pid) throws IOException {
-      Path directory = Path.of("/proc/" + pid);
-      String stat;
-      try {
-        stat = Files.readString(directory.resolve("stat"), ISO_8859_1);
-      } catch (IOException e) {
-        if (PathStamp.exists(directory)) {
-          throw e;
-        }
+      String stat = read(pid, "stat");
+      if (stat.isEmpty()) {
         return Optional.empty();
       }
+
       int nameEnd = stat.lastIndexOf(')');
       String[] fields = stat.substring(nameEnd + 2).split(" ", 21);
       if (fields[0].equals("Z") || fields[0].equals("X")) {
@@ -63,6 +67,37 @@ final class ClusterProcesses {
       String name = stat.substring(stat.indexOf('(') + 1, nameEnd);
       boolean suspended = fields[0].equalsIgnoreCase("T");
       return Optional.of(new Entry(pid, name, Long.parseLong(fields[19]), suspended));
+    }
+
+    /** Empty if the process has ended. */
+    private static String read(long pid, String file) throws IOException {
+      Path directory = Path.of("/proc/" + pid);
+      try {
+        return Files.readString(directory.resolve(file), ISO_8859_1);
+      } catch (IOException e) {
+        if (PathStamp.exists(directory)) {
+          throw e;
+        }
+        return "";
+      }
+    }
+
+    /** The fields utime and stime. */
+    long cpuTicks() throws IOException {
+      String stat = read(pid, "stat");
+      String[] fields = stat.substring(stat.lastIndexOf(')') + 1).strip().split(" ", 14);
+      return stat.isEmpty() ? 0 : Long.parseLong(fields[11]) + Long.parseLong(fields[12]);
+    }
+
+    /** False if that is unknown, as without the capability CAP_SYS_PTRACE. */
+    boolean runsDeletedProgram() {
+      try {
+        return Files.readSymbolicLink(Path.of("/proc/" + pid + "/exe"))
+            .toString()
+            .endsWith(" (deleted)");
+      } catch (IOException _) {
+        return false;
+      }
     }
 
     boolean isAlive() throws IOException {
@@ -94,6 +129,16 @@ final class ClusterProcesses {
 
   static List<Entry> ofServer(PostgresqlCluster cluster) throws IOException {
     return find(SERVER_NAMES, cluster.dataDirectory());
+  }
+
+  static List<Entry> ofServer(PostgresqlCluster cluster, Pattern title) throws IOException {
+    List<Entry> found = new ArrayList<>();
+    for (Entry process : ofServer(cluster)) {
+      if (title.matcher(Entry.read(process.pid, "cmdline").trim()).find()) {
+        found.add(process);
+      }
+    }
+    return found;
   }
 
   /** Kills every rewind and copy of the cluster, also that of a previous daemon. */

@@ -91,6 +91,7 @@ final class DataCopy {
     Optional<Path> former = swap();
     cluster.removeRewindMarker();
     new ManagedSettings(cluster).follow(source.address(), self);
+    new ReplicaTimeline(cluster.reloaded()).clear();
     return new Outcome.Done(former.map(it -> "the former data is kept in " + it).orElse(""));
   }
 

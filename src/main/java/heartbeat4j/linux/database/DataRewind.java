@@ -34,6 +34,11 @@ final class DataRewind {
 
   private static final Pattern FIRST_SEGMENT = Pattern.compile("\\(file ([0-9A-F]{24})\\)");
 
+  /** Fails for a stray file on the source that pg_rewind could not read. */
+  private static final String READ_ALL_FILES =
+      "SELECT count(pg_read_binary_file(name, 0, 0, true)) FROM pg_ls_dir('.', true, false) name"
+          + " WHERE NOT (pg_stat_file(name, true)).isdir";
+
   private final PostgresqlCluster cluster;
   private final ServerControl control;
 
@@ -58,13 +63,18 @@ final class DataRewind {
     // A fresh copy has its source's control file.
     boolean ownRecords =
         !PathStamp.exists(cluster.backupLabel()) && !ControlData.require(cluster).wasReplica();
-    return server.compare(end.get(), wal.history(end.get().timeline()), ownRecords);
+    Outcome outcome = server.compare(end.get(), wal.history(end.get().timeline()), ownRecords);
+    if (outcome instanceof Outcome.Done) {
+      new ReplicaTimeline(cluster).advanceTo(server);
+    }
+    return outcome;
   }
 
   Outcome rewind(Source source, NodeName self) throws IOException {
     control.removeLeftovers(cluster);
     Outcome comparison = compare(source);
     if (comparison instanceof Outcome.Done) {
+      saveArchiveBacklog();
       makeReplica(source, self);
     }
     if (!(comparison instanceof Outcome.Diverged)) {
@@ -74,10 +84,20 @@ final class DataRewind {
       return new Outcome.NeedsCopy("the data has not been started since its last rewind or copy");
     }
     requireCheckpoint(source);
+    ReadOnlyFiles readOnly = new ReadOnlyFiles(cluster);
+    readOnly.unlock();
+    SourceServer.query(cluster, source.address(), READ_ALL_FILES);
     shutDownCleanly();
+    saveArchiveBacklog();
     // The recovery may have taken long.
     requireCheckpoint(source);
-    return runUnderMarker(source, self);
+    return runUnderMarker(source, self, readOnly);
+  }
+
+  private void saveArchiveBacklog() throws IOException {
+    if (cluster.data() == Data.PRIMARY) {
+      new ArchiveBacklog(cluster).save();
+    }
   }
 
   /** Before that checkpoint, pg_rewind would take the source's former timeline for its present. */
@@ -153,7 +173,8 @@ final class DataRewind {
     return cluster.program("postgres", words.toArray(String[]::new));
   }
 
-  private Outcome runUnderMarker(Source source, NodeName self) throws IOException {
+  private Outcome runUnderMarker(Source source, NodeName self, ReadOnlyFiles readOnly)
+      throws IOException {
     HelperProcess rewind =
         cluster.program(
             "pg_rewind",
@@ -164,18 +185,23 @@ final class DataRewind {
             "--source-server=" + ConnectionStrings.source(cluster.instance(), source.address()));
     // A setting that cannot be stored must fail the rewind while the data is intact.
     new ManagedSettings(cluster).follow(source.address(), self);
+    new ReplicaTimeline(cluster.reloaded()).clear();
     cluster.createRewindMarker();
     List<String> lines = new ArrayList<>();
     try {
+      readOnly.setAside();
+      SourceServer.query(cluster, source.address(), ReservedConnection.RELEASE);
       if (!rewind.withErrorsInOutput().forEachLine(lines::add).run(UNLIMITED).succeeded()) {
         return onFailure(lines);
       }
     } catch (IOException e) {
-      // The host has refused the process, unless this thread has killed it.
+      // pg_rewind has not begun, unless this thread has killed it.
       if (lines.isEmpty() && !(e instanceof InterruptedIOException)) {
         cluster.removeRewindMarker();
       }
       throw e;
+    } finally {
+      readOnly.putBack();
     }
     Matcher first = FIRST_SEGMENT.matcher(PostgresqlCluster.read(cluster.backupLabel()).orElse(""));
     makeReplica(source, self);

@@ -2,6 +2,7 @@ package heartbeat4j.linux.database;
 
 import static java.util.stream.Collectors.joining;
 
+import heartbeat4j.linux.DurableFile;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.replication.model.Requirement;
 import java.io.IOException;
@@ -22,6 +23,8 @@ final class ManagedSettings {
   static final String LIMITS = "zz-heartbeat-limits.conf";
 
   static final String HEADER = "# Managed by heartbeat; changes are overwritten.\n";
+
+  private static final String STANDBY_NAMES = "synchronous_standby_names";
 
   /** A setting of which a replica needs at least its primary's value. */
   private record Limit(String name, String controlLabel, long defaultValue) {}
@@ -63,7 +66,55 @@ final class ManagedSettings {
   }
 
   void require(Requirement requirement) throws IOException {
-    write(SYNCHRONOUS, Map.of("synchronous_standby_names", ReplicaNames.format(requirement)));
+    write(SYNCHRONOUS, settingsFor(requirement));
+  }
+
+  /** Afterwards, {@link #require} needs no free space. */
+  void prepare(Requirement requirement) throws IOException {
+    cluster.prepareWrite(
+        directory().resolve(SYNCHRONOUS),
+        format(settingsFor(requirement)),
+        PostgresqlCluster.PUBLIC_MODE);
+  }
+
+  private static Map<String, String> settingsFor(Requirement requirement) {
+    return Map.of(STANDBY_NAMES, ReplicaNames.format(requirement));
+  }
+
+  /** Writes and removes a file that the server ignores. */
+  void tryWriting() throws IOException {
+    Path file = directory().resolve("zz-heartbeat-trial");
+    try {
+      cluster.prepareWrite(file, HEADER, PostgresqlCluster.PUBLIC_MODE);
+    } finally {
+      Files.deleteIfExists(PostgresqlCluster.preparedPath(file));
+      Files.deleteIfExists(DurableFile.temporaryPath(file));
+    }
+    Path requirement = directory().resolve(SYNCHRONOUS);
+    if (PathStamp.exists(requirement) && !Files.isWritable(requirement)) {
+      throw new IOException(SYNCHRONOUS + " is immutable");
+    }
+  }
+
+  /** Why the operator's files would defeat the requirement or, on a replica, a promotion. */
+  Optional<String> findConflict(boolean replica) {
+    PostgresqlConfig config = cluster.config();
+    if (!config.includes(directory())) {
+      return Optional.of(describeMissingInclude());
+    }
+    // The value of ALTER SYSTEM is removed with each change of the requirement.
+    Path own = directory().resolve(SYNCHRONOUS);
+    Optional<String> override =
+        config.assignments().stream()
+            .dropWhile(it -> !it.file().equals(own))
+            .filter(it -> it.name().equals(STANDBY_NAMES) && !it.file().equals(own))
+            .filter(it -> !it.file().endsWith(PostgresqlConfig.AUTO_FILE))
+            .map(
+                it ->
+                    "%s in %s overrides %s; remove it there"
+                        .formatted(it.name(), it.file(), SYNCHRONOUS))
+            .findFirst();
+    return override.or(() -> findRecoveryTarget().filter(_ -> replica));
   }
 
   /** A replica that is promoted by hand must acknowledge nothing, so it is blocked. */
@@ -74,6 +125,9 @@ final class ManagedSettings {
     settings.put("primary_conninfo", upstream);
     settings.put("primary_slot_name", "");
     settings.putAll(cancelRecoveryTargets());
+    new ReplicaTimeline(cluster.reloaded())
+        .stored()
+        .ifPresent(it -> settings.put(ReplicaTimeline.SETTING, it.toString()));
     write(UPSTREAM, settings);
   }
 
@@ -83,7 +137,7 @@ final class ManagedSettings {
   private Map<String, String> cancelRecoveryTargets() throws IOException {
     Map<String, String> defaults = new LinkedHashMap<>();
     RECOVERY_TARGETS.forEach(name -> defaults.put(name, ""));
-    defaults.put("recovery_target_timeline", "latest");
+    defaults.put(ReplicaTimeline.SETTING, "latest");
     removeOverrides(defaults.keySet());
     PostgresqlConfig operators =
         PostgresqlConfig.read(cluster.instance().configFile())
@@ -92,17 +146,32 @@ final class ManagedSettings {
     return defaults;
   }
 
-  /** Fails if a target has been set since {@link #follow}. */
-  void requireNoRecoveryTarget() throws IOException {
-    for (String name : RECOVERY_TARGETS) {
-      Optional<PostgresqlConfig.Assignment> target =
-          cluster.config().find(name).filter(it -> !it.value().isEmpty());
-      if (target.isPresent()) {
-        throw new IOException(
-            "%s in %s would discard commits; remove it there, and restart PostgreSQL"
-                .formatted(name, target.get().file()));
-      }
-    }
+  /** A target that has been set since {@link #follow}. */
+  private Optional<String> findRecoveryTarget() {
+    return RECOVERY_TARGETS.stream()
+        .flatMap(name -> cluster.config().find(name).stream())
+        .filter(it -> !it.value().isEmpty())
+        .map(
+            it ->
+                "%s in %s would discard commits; remove it there, and restart PostgreSQL"
+                    .formatted(it.name(), it.file()))
+        .findFirst();
+  }
+
+  /** Changes the timeline that {@link #follow} keeps; without one, a replica follows the newest. */
+  void setTimeline(Optional<Long> timeline) throws IOException {
+    Path file = directory().resolve(UPSTREAM);
+    PostgresqlConfig config = PostgresqlConfig.read(cluster.instance().configFile());
+    Map<String, String> settings = new LinkedHashMap<>();
+    config.assignments().stream()
+        .filter(it -> it.file().equals(file))
+        .forEach(it -> settings.put(it.name(), it.value()));
+    settings.remove(ReplicaTimeline.SETTING);
+    timeline
+        .map(String::valueOf)
+        .or(() -> config.without(file).find(ReplicaTimeline.SETTING).map(_ -> "latest"))
+        .ifPresent(it -> settings.put(ReplicaTimeline.SETTING, it));
+    write(UPSTREAM, settings);
   }
 
   /**
@@ -172,9 +241,14 @@ final class ManagedSettings {
    */
   void write(String fileName, Map<String, String> settings) throws IOException {
     Path file = directory().resolve(fileName);
-    StringBuilder text = new StringBuilder(HEADER);
-    settings.forEach((name, value) -> text.append(PostgresqlConfig.formatLine(name, value)));
-    cluster.write(file, text.toString(), PostgresqlCluster.PUBLIC_MODE);
+    String text = format(settings);
+    if (PostgresqlCluster.read(file).equals(Optional.of(text))) {
+      // A server can thus start on a full disk. A former attempt may have failed at its last step.
+      PostgresqlCluster.sync(directory());
+    } else {
+      cluster.write(file, text, PostgresqlCluster.PUBLIC_MODE);
+    }
+
     removeOverrides(settings.keySet());
     PostgresqlConfig config = PostgresqlConfig.read(cluster.instance().configFile());
     if (!config.includes(file)) {
@@ -189,6 +263,12 @@ final class ManagedSettings {
                 .formatted(setting.getKey(), other.get().file(), fileName));
       }
     }
+  }
+
+  private static String format(Map<String, String> settings) {
+    StringBuilder text = new StringBuilder(HEADER);
+    settings.forEach((name, value) -> text.append(PostgresqlConfig.formatLine(name, value)));
+    return text.toString();
   }
 
   String describeMissingInclude() {

@@ -18,6 +18,7 @@ import java.nio.file.SecureDirectoryStream;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -47,6 +48,11 @@ record PostgresqlCluster(
 
   /** DB_SHUTDOWNED_IN_RECOVERY and DB_IN_ARCHIVE_RECOVERY. */
   private static final Set<Integer> REPLICA_STATES = Set.of(2, 5);
+
+  /** DB_SHUTDOWNED and DB_SHUTDOWNED_IN_RECOVERY. */
+  private static final Set<Integer> SHUT_DOWN_STATES = Set.of(1, 2);
+
+  private static final Duration SHOW_TIMEOUT = Duration.ofSeconds(20);
 
   /** Empty if PostgreSQL is not installed, or the cluster has no configuration. */
   static Optional<PostgresqlCluster> load(PostgresqlInstance instance) throws IOException {
@@ -96,6 +102,11 @@ record PostgresqlCluster(
         ? "cluster %s does not exist; run pg_createcluster %d %s"
             .formatted(instance, instance.version(), instance.name())
         : "PostgreSQL %d is not installed".formatted(instance.version());
+  }
+
+  /** This cluster with its present configuration. */
+  PostgresqlCluster reloaded() throws IOException {
+    return require(instance);
   }
 
   int port() throws IOException {
@@ -154,9 +165,18 @@ record PostgresqlCluster(
    * the server would continue its former primary's timeline, so the control file decides.
    */
   private boolean isInRecovery() throws IOException {
+    return hasControlState(REPLICA_STATES);
+  }
+
+  /** Whether the checkpoint of a shutdown is complete. */
+  boolean isShutDown() throws IOException {
+    return hasControlState(SHUT_DOWN_STATES);
+  }
+
+  private boolean hasControlState(Set<Integer> states) throws IOException {
     ByteBuffer header = readControlHeader();
     return header.remaining() == CONTROL_HEADER_BYTES
-        && REPLICA_STATES.contains(header.getInt(CONTROL_STATE_OFFSET));
+        && states.contains(header.getInt(CONTROL_STATE_OFFSET));
   }
 
   private boolean isEmpty() throws IOException {
@@ -189,6 +209,20 @@ record PostgresqlCluster(
     return asOwner(command);
   }
 
+  /**
+   * Lets the server's program read the configuration, as it does at a start, and print one value.
+   */
+  HelperProcess.Result showSetting(String name) throws IOException {
+    return program(
+            "postgres",
+            "-C",
+            name,
+            "-D",
+            dataDirectory.toString(),
+            "--config_file=" + instance.configFile())
+        .run(SHOW_TIMEOUT);
+  }
+
   /** The working directory lets {@link ClusterProcesses} recognise the process. */
   HelperProcess asOwner(List<String> command) {
     List<String> words = new ArrayList<>();
@@ -204,6 +238,29 @@ record PostgresqlCluster(
    * owner can write to these directories, so no symbolic link is followed.
    */
   void write(Path file, String content, String mode) throws IOException {
+    replace(file, content, mode);
+    sync(Objects.requireNonNull(file.getParent()));
+  }
+
+  /** As {@link #write}, but a power failure may undo it. */
+  void replace(Path file, String content, String mode) throws IOException {
+    Path parent = Objects.requireNonNull(file.getParent());
+    try (SecureDirectoryStream<Path> directory = OwnerDirectories.open(this, parent)) {
+      if (!isPrepared(file, content)) {
+        prepareWrite(file, content, mode);
+      }
+      directory.move(parent.relativize(preparedPath(file)), directory, parent.relativize(file));
+    }
+  }
+
+  private static boolean isPrepared(Path file, String content) throws IOException {
+    Path prepared = preparedPath(file);
+    return Files.isRegularFile(prepared, NOFOLLOW_LINKS)
+        && read(prepared).equals(Optional.of(content));
+  }
+
+  /** Does the part of a write that needs free space. A later write of that content only renames. */
+  void prepareWrite(Path file, String content, String mode) throws IOException {
     Path parent = Objects.requireNonNull(file.getParent());
     Path temporary = DurableFile.temporaryPath(file);
     Path temporaryName = parent.relativize(temporary);
@@ -225,9 +282,13 @@ record PostgresqlCluster(
         giveToOwner(temporary, mode);
         channel.force(true);
       }
-      directory.move(temporaryName, directory, parent.relativize(file));
+      directory.move(temporaryName, directory, parent.relativize(preparedPath(file)));
     }
-    sync(parent);
+  }
+
+  /** Only a complete and flushed file gets this name. */
+  static Path preparedPath(Path file) {
+    return file.resolveSibling("." + file.getFileName() + ".prepared");
   }
 
   /** The counterpart of {@link #write}; empty if the file does not exist. */

@@ -28,6 +28,11 @@ final class PostgresqlDriver implements DatabaseDriver {
   private final ServerControl control = new ServerControl();
   private final ServerMonitor monitor = new ServerMonitor();
   private final ServerInspector inspector;
+  private final ReservedConnection reserved = new ReservedConnection(monitor);
+  private final BacklogArchiver archiver = new BacklogArchiver();
+
+  /** The server that has last been asked to promote itself. Guarded by {@link #order}. */
+  private Optional<ClusterProcesses.Entry> promoted = Optional.empty();
 
   /** Runs all operations except checkpoints in the order of their calls. */
   private final ReentrantLock order = new ReentrantLock(true);
@@ -45,7 +50,13 @@ final class PostgresqlDriver implements DatabaseDriver {
   @Override
   public DatabaseState inspect(Cluster cluster) throws IOException {
     try {
-      return inspector.inspect(cluster);
+      DatabaseState state = inspector.inspect(cluster);
+      Optional<PostgresqlCluster> inspected = inspector.cluster();
+      if (inspected.isPresent()) {
+        reserved.update(inspected.get(), state, cluster);
+        archiver.startIfDue(inspected.get());
+      }
+      return state;
     } catch (UncheckedIOException e) {
       throw e.getCause();
     }
@@ -85,8 +96,13 @@ final class PostgresqlDriver implements DatabaseDriver {
     switch (operation) {
       case DriverOperation.Require require -> {
         new ManagedSettings(cluster).require(require.requirement());
+        if (cluster.data() == Data.PRIMARY) {
+          new ReplicaTimeline(cluster).clear();
+        }
         control.reload(cluster);
       }
+      case DriverOperation.PreparePromotion prepare ->
+          promotionOf(cluster).prepare(prepare.requirement(), monitor);
       case DriverOperation.Start _ -> control.start(cluster);
       case DriverOperation.Stop _ -> control.stop(cluster);
       case DriverOperation.Promote _ -> promote(cluster);
@@ -106,16 +122,20 @@ final class PostgresqlDriver implements DatabaseDriver {
     return Outcome.DONE;
   }
 
+  private Promotion promotionOf(PostgresqlCluster cluster) throws IOException {
+    return new Promotion(
+        cluster,
+        control.find(cluster).orElseThrow(() -> new IOException("the server is not running")));
+  }
+
   private void promote(PostgresqlCluster cluster) throws IOException {
-    ServerControl.requireUsable(cluster);
-    new ManagedSettings(cluster).requireNoRecoveryTarget();
-    Postmaster postmaster =
-        control
-            .find(cluster)
-            .filter(Postmaster::ready)
-            .orElseThrow(() -> new IOException("the server does not accept connections"));
-    monitor.promote(cluster, postmaster);
-    control.hastenPromotion(cluster);
+    Promotion promotion = promotionOf(cluster);
+    Optional<ClusterProcesses.Entry> server = Optional.of(promotion.postmaster().process());
+    if (promoted.equals(server)) {
+      promotion.endQueries();
+    }
+    promoted = server;
+    promotion.request();
   }
 
   private void follow(PostgresqlCluster cluster, String address, NodeName self) throws IOException {
@@ -125,10 +145,12 @@ final class PostgresqlDriver implements DatabaseDriver {
       throw new IOException("the server runs as a primary");
     }
     boolean stuck =
-        running && (awaitsRestOfRecord(cluster, address, self) || isPausedByLimit(cluster));
+        running && (awaitsRestOfRecord(cluster, address, self) || needsRestart(cluster));
     ManagedSettings settings = new ManagedSettings(cluster);
     settings.follow(address, self);
     if (data == Data.PRIMARY) {
+      control.removeLeftovers(cluster);
+      new ArchiveBacklog(cluster).save();
       cluster.createStandbySignal();
     }
     if (stuck || (running && settings.raiseLimits(ControlData.require(cluster)))) {
@@ -156,11 +178,11 @@ final class PostgresqlDriver implements DatabaseDriver {
             .isPresent();
   }
 
-  private boolean isPausedByLimit(PostgresqlCluster cluster) throws IOException {
+  private boolean needsRestart(PostgresqlCluster cluster) throws IOException {
     Optional<Postmaster> postmaster = control.find(cluster).filter(Postmaster::ready);
     return postmaster.isPresent()
         && monitor.read(cluster, postmaster.get()) instanceof ServerMonitor.Reading.Answered answer
-        && new ManagedSettings(cluster).isPausedByLimit(answer.sample());
+        && ServerInspector.needsRestart(cluster, answer.sample());
   }
 
   /**
@@ -186,6 +208,7 @@ final class PostgresqlDriver implements DatabaseDriver {
   @Override
   public void close() {
     monitor.close();
+    reserved.close();
     Set<String> names = new HashSet<>(ClusterProcesses.TRANSFER_NAMES);
     names.add("psql");
     try {

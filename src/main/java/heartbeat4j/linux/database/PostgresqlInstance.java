@@ -58,6 +58,11 @@ record PostgresqlInstance(int version, String name, Path configRoot, Path progra
     return "postgresql@" + version + "-" + name + ".service";
   }
 
+  /** The command with which an operator reloads or restarts the server. */
+  String command(String action) {
+    return "pg_ctlcluster %d %s %s".formatted(version, name, action);
+  }
+
   @Override
   public String toString() {
     return version + "/" + name;

@@ -9,9 +9,18 @@ import java.util.Optional;
  * A running server's main process, as postmaster.pid describes it.
  *
  * @param socketDirectory empty if it has no Unix socket yet
- * @param ready it has finished its start, and has not begun to shut down
+ * @param status such as "starting"; empty if it is unknown
  */
-record Postmaster(ClusterProcesses.Entry process, int port, String socketDirectory, boolean ready) {
+record Postmaster(ClusterProcesses.Entry process, int port, String socketDirectory, String status) {
+  /** Whether it has finished its start, and has not begun to shut down. */
+  boolean ready() {
+    return status.equals("ready");
+  }
+
+  boolean isStopping() {
+    return status.equals("stopping");
+  }
+
   static Path pidFile(PostgresqlCluster cluster) {
     return cluster.dataDirectory().resolve("postmaster.pid");
   }
@@ -28,8 +37,7 @@ record Postmaster(ClusterProcesses.Entry process, int port, String socketDirecto
       return Optional.empty();
     }
     return Optional.of(
-        new Postmaster(
-            process.get(), number(lines, 3), line(lines, 4), line(lines, 7).equals("ready")));
+        new Postmaster(process.get(), number(lines, 3), line(lines, 4), line(lines, 7)));
   }
 
   private static int number(List<String> lines, int index) {

@@ -1,5 +1,7 @@
 package heartbeat4j.linux.database;
 
+import static java.util.stream.Collectors.joining;
+
 import heartbeat4j.linux.DurableFile;
 import heartbeat4j.linux.HelperProcess;
 import java.io.IOException;
@@ -36,6 +38,36 @@ final class ProgramErrors {
         + firstError(lines)
             .or(() -> lines.reversed().stream().filter(it -> !it.isBlank()).findFirst())
             .orElse(fallback);
+  }
+
+  /** The server's error, with the detail that names a missing file or locale. */
+  static String describeWithDetail(HelperProcess.Result result) {
+    // A connection that fails has the client's prefix before the server's message.
+    List<String> lines =
+        result
+            .errors()
+            .lines()
+            .map(it -> it.replaceFirst(".*(?=FATAL: )", ""))
+            .dropWhile(it -> !SEVERITY.matcher(it).find())
+            .toList();
+    String detail =
+        lines.stream()
+            .filter(it -> it.startsWith("DETAIL:"))
+            .findFirst()
+            .map(it -> ": " + it.substring(it.indexOf(':') + 1).strip())
+            .orElse("");
+    return firstError(lines).orElse("exit code " + result.exitCode()) + detail;
+  }
+
+  /** The server logs the wrong setting first, and then fails with the name of the file. */
+  static String describeSettingError(HelperProcess.Result result) {
+    return result
+        .errors()
+        .lines()
+        .map(it -> it.split("(LOG|FATAL): +", 2))
+        .filter(it -> it.length == 2)
+        .map(it -> it[1])
+        .collect(joining("; "));
   }
 
   static Optional<String> firstError(List<String> lines) {

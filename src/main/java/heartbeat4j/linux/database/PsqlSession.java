@@ -6,6 +6,7 @@ import heartbeat4j.linux.HelperProcess;
 import heartbeat4j.linux.threads.Threads;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,7 +33,7 @@ final class PsqlSession implements AutoCloseable {
   /** Set when a request is sent, and cleared by its answer, however late that comes. */
   private boolean awaitingAnswer;
 
-  /** The output for one request; it is incomplete if psql has exited. */
+  /** The rows for one request; if it is incomplete, psql has exited, and these are its errors. */
   private record Answer(List<String> lines, boolean complete) {}
 
   private PsqlSession(Process process) {
@@ -42,7 +43,7 @@ final class PsqlSession implements AutoCloseable {
   /** Returns before the connection is established. The prologue must print nothing. */
   static PsqlSession open(PostgresqlCluster cluster, String connection, String prologue)
       throws IOException {
-    PsqlSession session = new PsqlSession(psql(cluster, connection).withErrorsInOutput().start());
+    PsqlSession session = new PsqlSession(psql(cluster, connection).start());
     if (Threads.tryStart("psql output", session::readAnswers).isEmpty()) {
       session.close();
       throw new IOException("cannot create a thread that reads the output of psql");
@@ -55,8 +56,25 @@ final class PsqlSession implements AutoCloseable {
   static List<List<String>> runOnce(
       PostgresqlCluster cluster, String connection, String sql, Duration timeout)
       throws IOException {
-    HelperProcess.Result result = psql(cluster, connection, "--command=" + sql).run(timeout);
-    return ProgramErrors.outputOf("psql", result).lines().map(PsqlSession::fields).toList();
+    return rowsOf(ProgramErrors.outputOf("psql", attempt(cluster, connection, sql, timeout)));
+  }
+
+  /** As {@link #runOnce}, but an error of the server is no exception. */
+  static HelperProcess.Result attempt(
+      PostgresqlCluster cluster, String connection, String sql, Duration timeout)
+      throws IOException {
+    return psql(cluster, connection, "--command=" + sql).run(timeout);
+  }
+
+  /** The script may use the commands of psql. */
+  static HelperProcess.Result runScript(
+      PostgresqlCluster cluster, String connection, String script, Duration timeout)
+      throws IOException {
+    return psql(cluster, connection).withInput(script.getBytes(UTF_8)).run(timeout);
+  }
+
+  static List<List<String>> rowsOf(String output) {
+    return output.lines().map(PsqlSession::fields).toList();
   }
 
   private static HelperProcess psql(PostgresqlCluster cluster, String connection, String... more) {
@@ -113,19 +131,23 @@ final class PsqlSession implements AutoCloseable {
     return Optional.of(answer.lines);
   }
 
+  /** The server's warnings, such as about a collation version, must never be taken for rows. */
   private void readAnswers() {
     List<String> lines = new ArrayList<>();
-    try (BufferedReader output = process.inputReader(UTF_8)) {
+    try (BufferedReader output = process.inputReader(UTF_8);
+        InputStream errors = process.getErrorStream()) {
       for (String line = output.readLine(); line != null; line = output.readLine()) {
         if (line.equals(END)) {
+          errors.readNBytes(errors.available());
           answers.add(new Answer(lines, true));
           lines = new ArrayList<>();
         } else if (lines.size() < LINES_MAX) {
           lines.add(line);
         }
       }
+      lines = new String(errors.readAllBytes(), UTF_8).lines().toList();
     } catch (IOException e) {
-      lines.add(String.valueOf(e.getMessage()));
+      lines = List.of(String.valueOf(e.getMessage()));
     }
     answers.add(new Answer(lines, false));
   }

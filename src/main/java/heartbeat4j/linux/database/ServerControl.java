@@ -27,14 +27,18 @@ final class ServerControl {
   /** A server that is still recovering after this time counts as started. */
   private static final Duration EARLY_FAILURE_MAX = Duration.ofSeconds(3);
 
-  /** A server that takes longer to read the request for its promotion is still replaying. */
-  private static final Duration PROMOTION_RECEIPT_MAX = Duration.ofMillis(200);
-
   /** The steps of a stop; each gives way to the next at its limit, within script_timeout. */
   private static final Duration CHECKPOINT_BEFORE_STOP_MAX = Duration.ofSeconds(30);
 
   private static final Duration FAST_SHUTDOWN_MAX = Duration.ofSeconds(60);
   private static final Duration IMMEDIATE_SHUTDOWN_MAX = Duration.ofSeconds(10);
+
+  /** A server whose shutdown is complete, except for its archiver, then counts as stopped. */
+  private static final Duration ARCHIVER_WAIT_MAX = Duration.ofSeconds(2);
+
+  /** That archiver is ended after this time, if the data is needed. */
+  private static final Duration ARCHIVER_GRACE = Duration.ofSeconds(15);
+
   private static final Duration LEFTOVER_EXIT_MAX = Duration.ofMillis(200);
 
   private static final Duration UNIT_CLEANUP_MAX = Duration.ofSeconds(10);
@@ -45,6 +49,15 @@ final class ServerControl {
   /** The server that was last seen, so that it is still found if its directory is replaced. */
   private volatile Optional<Postmaster> lastSeen = Optional.empty();
 
+  /** The last server that has completed the checkpoint of its shutdown, and when that was seen. */
+  private volatile Optional<ShutDown> shutDown = Optional.empty();
+
+  private record ShutDown(ClusterProcesses.Entry process, long nanos) {
+    Duration age() {
+      return Duration.ofNanos(System.nanoTime() - nanos);
+    }
+  }
+
   /** The systemctl commands that follow a stop; the next start waits for them. */
   private volatile Optional<Process> unitCleanup = Optional.empty();
 
@@ -52,15 +65,30 @@ final class ServerControl {
     Optional<Postmaster> found = Postmaster.find(cluster);
     if (found.isPresent()) {
       lastSeen = found;
-      return found;
+      return isOnlyArchiving(cluster, found.get()) ? Optional.empty() : found;
     }
     return findLastSeen();
+  }
+
+  /** A sender exits once its replica has the whole log, and nothing is written after that. */
+  private boolean isOnlyArchiving(PostgresqlCluster cluster, Postmaster postmaster)
+      throws IOException {
+    if (!postmaster.isStopping() || !cluster.isShutDown()) {
+      return false;
+    }
+    ShutDown known =
+        shutDown
+            .filter(it -> it.process.equals(postmaster.process()))
+            .orElseGet(() -> new ShutDown(postmaster.process(), System.nanoTime()));
+    shutDown = Optional.of(known);
+    return known.age().compareTo(ARCHIVER_WAIT_MAX) >= 0
+        && ClusterProcesses.ofServer(cluster, ClusterProcesses.SENDER).isEmpty();
   }
 
   Optional<Postmaster> findLastSeen() throws IOException {
     Optional<Postmaster> last = lastSeen;
     return last.isPresent() && last.get().process().isAlive()
-        ? last.map(it -> new Postmaster(it.process(), it.port(), it.socketDirectory(), false))
+        ? last.map(it -> new Postmaster(it.process(), it.port(), it.socketDirectory(), ""))
         : Optional.empty();
   }
 
@@ -71,30 +99,19 @@ final class ServerControl {
     }
   }
 
-  /**
-   * A replica that receives the request for its promotion just before it tries to reach its
-   * upstream first sleeps for wal_retrieve_retry_interval. A reload usually ends that sleep.
-   */
-  void hastenPromotion(PostgresqlCluster cluster) throws IOException {
-    Path request = cluster.dataDirectory().resolve("promote");
-    long start = System.nanoTime();
-    while (PathStamp.exists(request)) {
-      if (!ClusterProcesses.pause(start, PROMOTION_RECEIPT_MAX)) {
-        return;
-      }
-    }
-    reload(cluster);
-  }
-
   void start(PostgresqlCluster cluster) throws IOException {
     if (find(cluster).isPresent()) {
       return;
     }
     Data data = requireUsable(cluster);
+    if (ServerPackage.isChanging(cluster.instance())) {
+      throw new IOException(ServerPackage.describeChange(cluster.instance()));
+    }
     removeLeftovers(cluster);
     if (data == Data.REPLICA) {
       prepareReplica(cluster);
     } else {
+      new ReplicaTimeline(cluster).clear();
       new ManagedSettings(cluster).removeObsoleteLimits();
     }
     awaitUnitCleanup();
@@ -126,6 +143,7 @@ final class ServerControl {
         && !PathStamp.exists(cluster.backupLabel())) {
       new WalDirectory(cluster).discardIncompleteRecord();
     }
+    new ReplicaTimeline(cluster.reloaded()).coverLocalLog();
   }
 
   static Data requireUsable(PostgresqlCluster cluster) throws IOException {
@@ -211,7 +229,16 @@ final class ServerControl {
     return directory.isPresent() && directory.equals(cluster.config().value("data_directory"));
   }
 
-  private static void endLeftovers(PostgresqlCluster cluster) throws IOException {
+  private void endLeftovers(PostgresqlCluster cluster) throws IOException {
+    Optional<ShutDown> archiving = shutDown;
+    if (archiving.isPresent()) {
+      // A command that is interrupted can leave an incomplete file in the archive.
+      var _ =
+          ClusterProcesses.signalAndWait(
+              List.of(archiving.get().process),
+              ClusterProcesses.SIGCONT,
+              ARCHIVER_GRACE.minus(archiving.get().age()));
+    }
     List<ClusterProcesses.Entry> leftovers = ClusterProcesses.ofServer(cluster);
     while (!leftovers.isEmpty()) {
       if (!ClusterProcesses.signalAndWait(leftovers, ClusterProcesses.SIGQUIT, LEFTOVER_EXIT_MAX)) {
@@ -225,6 +252,10 @@ final class ServerControl {
     Optional<Postmaster> postmaster = find(cluster);
     if (postmaster.isPresent()) {
       shutDown(cluster, postmaster.get());
+      if (postmaster.get().process().isAlive()) {
+        // Its archiver may continue until the data is needed again.
+        return;
+      }
     }
     endLeftovers(cluster);
     cleanUpUnit(cluster.instance());
@@ -245,11 +276,23 @@ final class ServerControl {
         process.signal(ClusterProcesses.SIGCONT);
       }
     }
-    if (!ClusterProcesses.signalAndWait(main, ClusterProcesses.SIGCONT, FAST_SHUTDOWN_MAX)
+    postmaster.process().signal(ClusterProcesses.SIGCONT);
+    if (!awaitShutdown(cluster, postmaster)
         && !ClusterProcesses.signalAndWait(
             main, ClusterProcesses.SIGQUIT, IMMEDIATE_SHUTDOWN_MAX)) {
       ClusterProcesses.kill(main);
     }
+  }
+
+  private boolean awaitShutdown(PostgresqlCluster cluster, Postmaster postmaster)
+      throws IOException {
+    long start = System.nanoTime();
+    while (postmaster.process().isAlive() && find(cluster).isPresent()) {
+      if (!ClusterProcesses.pause(start, FAST_SHUTDOWN_MAX)) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** It has a session of its own, so that inspections continue. */

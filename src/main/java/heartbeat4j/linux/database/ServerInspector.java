@@ -4,21 +4,22 @@ import heartbeat4j.protocol.replication.model.DatabaseState;
 import heartbeat4j.protocol.replication.model.DatabaseState.Activity;
 import heartbeat4j.protocol.replication.model.DatabaseState.Data;
 import heartbeat4j.protocol.replication.model.LogPosition;
+import heartbeat4j.protocol.replication.model.ServerReadiness;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /** Determines the {@link DatabaseState}. It starts a process only after something has changed. */
 final class ServerInspector {
   private final PostgresqlInstance instance;
   private final ServerControl control;
   private final ServerMonitor monitor;
+  private final ReadinessChecks checks = new ReadinessChecks();
+  private final RecoveryProgress progress = new RecoveryProgress();
 
   private Optional<PostgresqlCluster> cachedCluster = Optional.empty();
   private Optional<StoppedData> cachedData = Optional.empty();
-
-  /** Set by the first inspection that succeeds; never cleared. */
-  private boolean hasResult;
 
   /** The end of a stopped server's log, valid while the stamps are; empty for damaged data. */
   private record StoppedData(List<PathStamp> stamps, Optional<LogPosition> end) {}
@@ -30,12 +31,6 @@ final class ServerInspector {
   }
 
   synchronized DatabaseState inspect(DatabaseDriver.Cluster members) throws IOException {
-    DatabaseState state = determineState(members);
-    hasResult = true;
-    return state;
-  }
-
-  private DatabaseState determineState(DatabaseDriver.Cluster members) throws IOException {
     if (cachedCluster.isEmpty() || !PathStamp.areCurrent(cachedCluster.get().config().stamps())) {
       cachedCluster = PostgresqlCluster.load(instance);
     }
@@ -45,15 +40,34 @@ final class ServerInspector {
       }
       LogPosition none = LogPosition.NONE;
       return new DatabaseState(
-          Data.NONE, Activity.STOPPED, "", none, none, "", "", false, Optional.empty());
+              Data.NONE, Activity.STOPPED, "", none, none, "", "", false, Optional.empty())
+          .withChecks(
+              new ServerReadiness(
+                  List.of(HostChecks.describeAbsence(instance, members.self())), new TreeMap<>()),
+              0);
     }
     PostgresqlCluster cluster = cachedCluster.get();
     Optional<Postmaster> postmaster = control.find(cluster);
-    if (postmaster.isPresent()) {
-      return inspectRunning(cluster, postmaster.get(), members);
+    if (postmaster.isEmpty()) {
+      monitor.close();
     }
-    monitor.close();
-    return inspectStopped(cluster, members);
+    DatabaseState state =
+        postmaster.isPresent()
+            ? inspectRunning(cluster, postmaster.get(), members)
+            : inspectStopped(cluster, members);
+    boolean caughtUp = state.data() == Data.PRIMARY || state.secured().hasReached(state.logEnd());
+    if (!state.isRunning() || (state.activity() == Activity.READY && caughtUp)) {
+      progress.reset();
+    } else {
+      progress.sample(cluster);
+    }
+    return state.withChecks(
+        checks.evaluate(cluster, postmaster, state, monitor, members), progress.ticks());
+  }
+
+  /** The cluster as the last inspection has loaded it. */
+  synchronized Optional<PostgresqlCluster> cluster() {
+    return cachedCluster;
   }
 
   private DatabaseState inspectRunning(
@@ -64,14 +78,19 @@ final class ServerInspector {
       // The open session would still answer, but no client can connect.
       reading = new ServerMonitor.Reading.Unanswered(Activity.UNRESPONSIVE);
     } else if (postmaster.ready()) {
-      reading = read(cluster, postmaster);
+      reading = monitor.read(cluster, postmaster);
     } else {
       reading = new ServerMonitor.Reading.Unanswered(Activity.BUSY);
     }
     Data data = cluster.data();
     return switch (reading) {
       case ServerMonitor.Reading.Unanswered(Activity activity) ->
-          describeFiles(cluster, members, data, activity, LogPosition.NONE);
+          describeFiles(
+              cluster,
+              members,
+              data,
+              activity,
+              findEndWithoutSession(cluster, postmaster, data, activity));
       case ServerMonitor.Reading.Answered answer -> {
         // A promotion removes standby.signal shortly before the recovery ends.
         boolean changing =
@@ -84,19 +103,20 @@ final class ServerInspector {
   }
 
   /**
-   * A server that refuses the session fails the inspection, except for the first one. A new daemon
-   * thereby learns that a primary runs, and does not stop it for the lack of any result.
+   * A replica may never accept a session, for example if it has started within a transaction with
+   * many savepoints. It can still be promoted, so its position is read from its files.
    */
-  private ServerMonitor.Reading read(PostgresqlCluster cluster, Postmaster postmaster)
+  private LogPosition findEndWithoutSession(
+      PostgresqlCluster cluster, Postmaster postmaster, Data data, Activity activity)
       throws IOException {
-    try {
-      return monitor.read(cluster, postmaster);
-    } catch (IOException e) {
-      if (hasResult) {
-        throw e;
-      }
-      return new ServerMonitor.Reading.Unanswered(Activity.BUSY);
-    }
+    boolean waitingReplica =
+        activity == Activity.BUSY
+            && data == Data.REPLICA
+            && progress.isIdle()
+            && !postmaster.isStopping();
+    return waitingReplica || (activity == Activity.INACCESSIBLE && data != Data.DAMAGED)
+        ? new WalDirectory(cluster).findEnd().orElse(LogPosition.NONE)
+        : LogPosition.NONE;
   }
 
   private DatabaseState describeAnswer(
@@ -109,7 +129,7 @@ final class ServerInspector {
     boolean replica = sample.inRecovery();
     // Without an upstream, it is told to follow again, which restarts it.
     String upstream =
-        replica && !new ManagedSettings(cluster).isPausedByLimit(sample)
+        replica && !needsRestart(cluster, sample)
             ? ConnectionStrings.addressOf(sample.settings().conninfo(), instance, members.self())
             : "";
     return new DatabaseState(
@@ -122,6 +142,12 @@ final class ServerInspector {
         upstream,
         !upstream.isEmpty() && upstream.equals(sample.streamingFrom()),
         replica ? Optional.empty() : Optional.of(sample.toPrimary(members)));
+  }
+
+  /** Whether a replica can follow its primary only after a restart. */
+  static boolean needsRestart(PostgresqlCluster cluster, ServerSample sample) throws IOException {
+    return new ManagedSettings(cluster).isPausedByLimit(sample)
+        || new ReplicaTimeline(cluster).needsRestart(sample);
   }
 
   private DatabaseState inspectStopped(PostgresqlCluster cluster, DatabaseDriver.Cluster members)

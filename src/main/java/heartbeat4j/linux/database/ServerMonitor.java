@@ -19,8 +19,6 @@ final class ServerMonitor implements AutoCloseable {
   /** A refused connection is not tried again sooner, because the server logs each attempt. */
   private static final Duration RETRY_INTERVAL = Duration.ofSeconds(2);
 
-  private static final String PROMOTE =
-      "SELECT CASE WHEN pg_is_in_recovery() THEN pg_promote(false) ELSE true END;";
   private static final String LAST_CHECKPOINT =
       "SELECT timeline_id, redo_lsn FROM pg_control_checkpoint();";
 
@@ -38,7 +36,7 @@ final class ServerMonitor implements AutoCloseable {
     record Unanswered(Activity activity) implements Reading {}
   }
 
-  private record Refusal(Postmaster postmaster, long nanos, IOException failure) {}
+  private record Refusal(Postmaster postmaster, long nanos) {}
 
   /** A session, and what is known only as long as it lasts: every crash of the server ends it. */
   private static final class Connection {
@@ -52,6 +50,8 @@ final class ServerMonitor implements AutoCloseable {
     /** The end of the log with which a replica has started. */
     Optional<LogPosition> localEnd = Optional.empty();
 
+    volatile String loadTime = "";
+
     Connection(PsqlSession session, Postmaster postmaster) {
       this.session = session;
       this.postmaster = postmaster;
@@ -62,7 +62,7 @@ final class ServerMonitor implements AutoCloseable {
     if (refusal.isPresent()
         && refusal.get().postmaster.equals(postmaster)
         && System.nanoTime() - refusal.get().nanos < RETRY_INTERVAL.toNanos()) {
-      throw new IOException(refusal.get().failure.getMessage(), refusal.get().failure);
+      return new Reading.Unanswered(Activity.INACCESSIBLE);
     }
     // The first failure may be that of an old session, and the second that of a server which has
     // finished its recovery just afterwards.
@@ -71,14 +71,14 @@ final class ServerMonitor implements AutoCloseable {
         return readOnce(cluster, postmaster);
       } catch (InterruptedIOException e) {
         throw e;
-      } catch (IOException e) {
+      } catch (IOException _) {
         close();
         if (isRejecting(cluster, postmaster)) {
           return new Reading.Unanswered(Activity.BUSY);
         }
         if (attempt == 3) {
-          refusal = Optional.of(new Refusal(postmaster, System.nanoTime(), e));
-          throw e;
+          refusal = Optional.of(new Refusal(postmaster, System.nanoTime()));
+          return new Reading.Unanswered(Activity.INACCESSIBLE);
         }
       }
     }
@@ -91,6 +91,7 @@ final class ServerMonitor implements AutoCloseable {
       return new Reading.Unanswered(Activity.UNRESPONSIVE);
     }
     ServerSample sample = ServerSample.parse(rows.get());
+    current.loadTime = sample.settings().loadTime();
     return sample.inRecovery()
         ? readReplica(cluster, current, sample)
         : readPrimary(current, sample);
@@ -165,22 +166,24 @@ final class ServerMonitor implements AutoCloseable {
         == REJECTING;
   }
 
-  synchronized void promote(PostgresqlCluster cluster, Postmaster postmaster) throws IOException {
-    // This replaces a session that has ended.
-    if (!(read(cluster, postmaster) instanceof Reading.Answered)) {
-      throw new IOException("the server does not answer queries");
-    }
+  /** The first row of a further query; absent if there is none, or no session that answers. */
+  synchronized Optional<List<String>> queryRow(String sql) throws InterruptedIOException {
+    Optional<Connection> current = connection;
     try {
-      if (!connect(cluster, postmaster)
-          .session
-          .query(PROMOTE, ANSWER_MAX)
-          .equals(Optional.of(List.of(List.of("t"))))) {
-        throw new IOException("the server has not confirmed the request for its promotion");
-      }
-    } catch (IOException e) {
-      close();
+      return current.isEmpty()
+          ? Optional.empty()
+          : current.get().session.query(sql, ANSWER_MAX).flatMap(it -> it.stream().findFirst());
+    } catch (InterruptedIOException e) {
       throw e;
+    } catch (IOException _) {
+      close();
+      return Optional.empty();
     }
+  }
+
+  /** When the server has last loaded its configuration; empty without a session. */
+  String loadTime() {
+    return connection.map(it -> it.loadTime).orElse("");
   }
 
   /** Ends the session, also during a query; the next one opens another. */

@@ -19,6 +19,7 @@ import java.util.stream.Stream;
  * @param flushed read after all other values; a replica has it on the timeline that it replays
  * @param receiverStarted a replica has read its local log to the end, and has asked for more
  * @param streamingFrom the address from which a replica receives the log, or empty
+ * @param oldestWaiting the lowest transaction number among the waiting commits, or 0
  * @param limitsIfPaused {@link ManagedSettings#RUNNING_LIMITS} while the replay is paused
  * @param senders the replication connections, newest first
  */
@@ -31,6 +32,7 @@ record ServerSample(
     boolean receiverStarted,
     String streamingFrom,
     int waitingCommits,
+    long oldestWaiting,
     Settings settings,
     List<Long> limitsIfPaused,
     List<Sender> senders) {
@@ -43,13 +45,15 @@ record ServerSample(
         pg_size_bytes(current_setting('wal_segment_size')),
         pg_last_wal_receive_lsn() IS NOT NULL,
         receiver.sender_host, receiver.sender_port,
-        CASE WHEN recovery THEN 0 ELSE
-          (SELECT count(*) FROM pg_stat_get_activity(NULL) WHERE wait_event = 'SyncRep') END,
+        waiting.count,
         current_setting('synchronous_commit'), current_setting('fsync'),
         translate(current_setting('synchronous_standby_names'), E'\\t\\n\\r', '   '),
         translate(current_setting('primary_conninfo'), E'\\t\\n\\r', '   '),
-        CASE WHEN NOT recovery THEN '' WHEN pg_is_wal_replay_paused() THEN %s END
+        CASE WHEN NOT recovery THEN '' WHEN pg_is_wal_replay_paused() THEN %s END,
+        waiting.oldest, current_setting('recovery_target_timeline'), pg_conf_load_time()
         FROM pg_is_in_recovery() recovery
+        CROSS JOIN LATERAL (SELECT count(*), coalesce(min(backend_xid::text::bigint), 0) AS oldest
+          FROM pg_stat_get_activity(NULL) WHERE NOT recovery AND wait_event = 'SyncRep') waiting
         LEFT JOIN pg_stat_get_wal_receiver() receiver ON receiver.status = 'streaming';
       PREPARE senders AS SELECT 'sender', a.application_name,
         pg_get_userbyid(a.usesysid) = '%s', host(a.client_addr),
@@ -65,8 +69,14 @@ record ServerSample(
   /** With these values of synchronous_commit, a commit waits for the replica's flush. */
   private static final Set<String> SAFE_COMMIT_LEVELS = Set.of("on", "remote_apply");
 
-  /** The values that are in force. */
-  record Settings(String synchronousCommit, boolean fsync, String standbyNames, String conninfo) {}
+  /** The values that are in force, and the time of the last reload. */
+  record Settings(
+      String synchronousCommit,
+      boolean fsync,
+      String standbyNames,
+      String conninfo,
+      String timeline,
+      String loadTime) {}
 
   /** One row of pg_stat_replication. */
   record Sender(
@@ -95,7 +105,14 @@ record ServerSample(
           server.get(4).equals("t"),
           server.get(5).isEmpty() ? "" : ConnectionStrings.address(server.get(5), server.get(6)),
           Integer.parseInt(server.get(7)),
-          new Settings(server.get(8), server.get(9).equals("on"), server.get(10), server.get(11)),
+          Long.parseLong(server.get(13)),
+          new Settings(
+              server.get(8),
+              server.get(9).equals("on"),
+              server.get(10),
+              server.get(11),
+              server.get(14),
+              server.get(15)),
           Stream.of(server.get(12).split(" "))
               .filter(it -> !it.isEmpty())
               .map(Long::valueOf)
@@ -146,6 +163,7 @@ record ServerSample(
     return new DatabaseState.Primary(
         ReplicaNames.parse(settings.standbyNames, members.dataNodes()),
         waitingCommits,
+        oldestWaiting,
         sessions,
         hazards.stream().findFirst());
   }

@@ -13,6 +13,7 @@ import java.util.Optional;
  *
  * @param checkpointTimeline the timeline in its control file, which lags after a promotion
  * @param oldestOffset the start of the oldest log segment that it still has
+ * @param historyText the history file of its timeline
  */
 record SourceServer(
     String address,
@@ -20,7 +21,7 @@ record SourceServer(
     LogPosition flushed,
     long checkpointTimeline,
     long oldestOffset,
-    TimelineHistory history) {
+    String historyText) {
   private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
   /** It returns no row on a replica. The lines of the history file follow that row. */
@@ -57,10 +58,14 @@ record SourceServer(
     return server;
   }
 
+  /** A replication connection is available even if the clients have taken all others. */
   static List<List<String>> query(PostgresqlCluster cluster, String address, String sql)
       throws IOException {
     return PsqlSession.runOnce(
-        cluster, ConnectionStrings.source(cluster.instance(), address), sql, TIMEOUT);
+        cluster,
+        ConnectionStrings.source(cluster.instance(), address) + " replication=database",
+        sql,
+        TIMEOUT);
   }
 
   private static SourceServer parse(String address, List<List<String>> rows) {
@@ -72,7 +77,7 @@ record SourceServer(
         new LogPosition(Long.parseLong(row.get(1), 16), WalDirectory.parseOffset(row.get(2))),
         Long.parseLong(row.get(3)),
         WalDirectory.startOf(row.get(1) + row.get(5), Long.parseLong(row.get(4))),
-        TimelineHistory.parse(String.join("\n", history)));
+        String.join("\n", history));
   }
 
   /**
@@ -84,6 +89,7 @@ record SourceServer(
    */
   Outcome compare(LogPosition end, TimelineHistory ancestors, boolean ownRecords) {
     boolean sameTimeline = end.timeline() == flushed.timeline();
+    TimelineHistory history = TimelineHistory.parse(historyText);
     Optional<Long> fork = history.endOf(end.timeline());
     if (!sameTimeline && fork.isEmpty()) {
       return new Outcome.Diverged();

@@ -55,6 +55,12 @@ final class WalDirectory {
     NavigableMap<Long, List<Segment>> timelines = listSegments();
     for (long timeline : timelines.descendingKeySet()) {
       long begin = history(timeline).begin();
+      if (begin == 0
+          && timeline > timelines.firstKey()
+          && PathStamp.exists(cluster.standbySignal())) {
+        // A rewind keeps some segments of the timeline that it discards, but not its history file.
+        continue;
+      }
       // A promotion recycles the parent's files beyond the fork, possibly under the same number.
       List<Segment> segments =
           timelines.get(timeline).stream()

@@ -73,6 +73,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.SortedMap;
 
 /**
@@ -814,6 +815,15 @@ public final class Node implements ClusterView {
    */
   public boolean isEnabledAndManaged(GroupName group, Resource resource) {
     return condition.admin().isEnabledAndManaged(group, resource);
+  }
+
+  public Set<NodeName> standbyNodes() {
+    return condition.admin().currentRestrictions().standby();
+  }
+
+  /** Whether this node owns the group, and is not giving it up. */
+  public boolean owns(GroupName group) {
+    return ownership.ownersByGroup().getOrDefault(group, List.of()).contains(policy.get().self());
   }
 
   public List<GroupPlacement> groupPlacements(Moment now) {

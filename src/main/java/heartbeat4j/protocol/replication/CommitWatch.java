@@ -23,12 +23,18 @@ final class CommitWatch {
 
   private Optional<Requirement> requirement = Optional.empty();
   private long flushed;
+  private long replayed;
+
+  /** The oldest waiting commit, and the end of the log when it was first seen. */
+  private long oldestWaiting;
+
+  private long awaitedOffset;
   private Moment observedAt = Moment.LONG_AGO;
   private Moment progressAt = Moment.NEVER;
   private Moment stalledSince = Moment.NEVER;
   private Moment disconnectedSince = Moment.NEVER;
 
-  void record(Moment at, DatabaseState.Primary primary) {
+  void record(Moment at, DatabaseState.Primary primary, long logEnd) {
     Optional<DatabaseState.Session> session =
         primary.requirement() instanceof Requirement.Replica(NodeName node)
             ? primary.sessionOf(node)
@@ -39,7 +45,15 @@ final class CommitWatch {
       disconnectedSince = Moment.NEVER;
     }
     long reached = session.map(DatabaseState.Session::flushed).orElse(0L);
-    if (primary.waitingCommits() == 0 || reached > flushed) {
+    long applied = session.map(DatabaseState.Session::replayed).orElse(0L);
+    // A commit that still waits after its flush uses remote_apply; later flushes do not help it.
+    boolean sameCommit = primary.oldestWaiting() != 0 && primary.oldestWaiting() == oldestWaiting;
+    boolean progress =
+        sameCommit && flushed >= awaitedOffset ? applied > replayed : reached > flushed;
+    oldestWaiting = primary.oldestWaiting();
+    awaitedOffset = sameCommit ? awaitedOffset : logEnd;
+    replayed = applied;
+    if (primary.waitingCommits() == 0 || progress) {
       progressAt = at;
       stalledSince = Moment.NEVER;
     } else {

@@ -1,8 +1,11 @@
 package heartbeat4j.protocol.replication;
 
 import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.replication.model.DatabaseState;
 import heartbeat4j.protocol.replication.model.ReplicationAction;
 import heartbeat4j.protocol.replication.model.ReplicationRecord;
+import heartbeat4j.protocol.replication.model.UnmetCondition;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -24,11 +27,18 @@ final class EligibilityCheck {
     this.firstResultDueAt = now.plus(FIRST_RESULT_TIMEOUT);
   }
 
-  void update(Moment now) {
+  /** A start is under way if {@code starting}. */
+  void update(Moment now, boolean starting) {
     Optional<ServerInspection> observed = context.server().latest();
     Optional<ReplicationRecord> record = context.register().chosen();
     Optional<String> objection =
-        observed.flatMap(it -> record.flatMap(known -> it.findObjection(context.self(), known)));
+        observed
+            .flatMap(it -> record.flatMap(known -> it.findObjection(context.self(), known)))
+            .or(
+                () ->
+                    observed
+                        .flatMap(it -> findUnmetCondition(it.state(), starting))
+                        .map(it -> it.describe(context.self())));
     if (objection.isPresent()) {
       report(false, objection.get());
     } else if (observed.filter(it -> isSufficient(it, record)).isPresent()) {
@@ -40,6 +50,31 @@ final class EligibilityCheck {
               ? "no majority of the members has confirmed the record"
               : context.server().failure().orElse("the local server does not answer"));
     }
+  }
+
+  /**
+   * While the primary runs, any move is a planned one, and a condition that would merely spoil the
+   * takeover keeps the group away too. No condition stops a running primary.
+   */
+  private Optional<UnmetCondition> findUnmetCondition(DatabaseState state, boolean starting) {
+    if (state.isRunningAsPrimary()) {
+      return Optional.empty();
+    }
+    PeerReports peers = context.peers();
+    Optional<NodeName> primary =
+        context
+            .register()
+            .chosen()
+            .map(ReplicationRecord::primary)
+            .filter(it -> !starting && peers.runsAsPrimary(it) && !peers.isDead(it));
+    if (primary.isPresent()) {
+      return state.readiness().findObstacleToMoveFrom(peers.readinessOf(primary.get()));
+    }
+    boolean needsPromotion = state.data() == DatabaseState.Data.REPLICA;
+    return state
+        .readiness()
+        .findObstacleTo(
+            needsPromotion ? UnmetCondition.Impact.PROMOTION : UnmetCondition.Impact.START);
   }
 
   /** A primary that the daemon finds running is harmless: it cannot give up its replica alone. */

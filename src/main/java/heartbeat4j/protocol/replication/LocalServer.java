@@ -18,6 +18,9 @@ import java.util.function.Supplier;
 final class LocalServer {
   private static final Duration IDLE_INTERVAL = Duration.ofSeconds(1);
 
+  /** A start or a recovery that makes no progress for this long has failed. */
+  static final Duration STALL_TIME = Duration.ofSeconds(60);
+
   /** An operation that has been handed to the driver. */
   static final class Call {
     private final DriverOperation operation;
@@ -49,6 +52,7 @@ final class LocalServer {
   private ServerInspection.Expectation expected = ServerInspection.Expectation.NONE;
   private Moment requestedAt = Moment.LONG_AGO;
   private Duration interval = IDLE_INTERVAL;
+  private Moment progressAt = Moment.LONG_AGO;
 
   // Inspections, by number: the last one requested, the last one ended, the last one that is wanted
   // at once, and the first one that shows the effect of all operations.
@@ -169,7 +173,22 @@ final class LocalServer {
   void onInspected(DatabaseState state) {
     ended = requested;
     failure = Optional.empty();
+    if (latest.filter(it -> isAtSamePoint(it.state(), state)).isEmpty()) {
+      progressAt = requestedAt;
+    }
     latest = Optional.of(new ServerInspection(requested, requestedAt, expected, state));
+  }
+
+  private static boolean isAtSamePoint(DatabaseState before, DatabaseState after) {
+    return before.isRunning() == after.isRunning()
+        && before.data() == after.data()
+        && before.secured().equals(after.secured())
+        && before.progress() == after.progress();
+  }
+
+  /** When an inspection last showed that the server had got further. */
+  Moment progressAt() {
+    return progressAt;
   }
 
   void onInspectionFailed(String reason) {

@@ -11,6 +11,7 @@ import heartbeat4j.protocol.replication.model.ReplicationMessage;
 import heartbeat4j.protocol.replication.model.ReplicationRecord;
 import heartbeat4j.protocol.replication.model.Requirement;
 import heartbeat4j.protocol.replication.model.ServerCondition;
+import heartbeat4j.protocol.replication.model.ServerReadiness;
 import heartbeat4j.protocol.replication.model.StoredCopy;
 import java.time.Duration;
 import java.util.List;
@@ -45,7 +46,13 @@ final class OwnReport {
             described.detail(),
             context.settings().keepsData() ? eligibility.isEligible() : Optional.of(false),
             replicatedPosition(),
-            context.server().latest().map(it -> lagsOf(it.state())).orElse(List.of()));
+            context.server().latest().map(it -> lagsOf(it.state())).orElse(List.of()),
+            context
+                .server()
+                .latest()
+                .filter(_ -> context.settings().keepsData())
+                .map(it -> it.state().readiness())
+                .orElse(ServerReadiness.NONE));
     boolean changed = latest.filter(it -> showsSameState(it, report)).isEmpty();
     latest = Optional.of(report);
     if (changed || now.hasReached(dueAt)) {
@@ -58,7 +65,8 @@ final class OwnReport {
       ReplicationMessage.Report one, ReplicationMessage.Report other) {
     return one.condition() == other.condition()
         && one.eligible().equals(other.eligible())
-        && one.lags().size() == other.lags().size();
+        && one.lags().size() == other.lags().size()
+        && one.readiness().unmet().size() == other.readiness().unmet().size();
   }
 
   /** Makes the next update send a report. */
@@ -84,23 +92,33 @@ final class OwnReport {
     Optional<String> defect = context.register().chosen().flatMap(it -> findDefect(observed, it));
     String problem = keeper.map(ReplicaKeeper::problem).orElse("");
     if (defect.isPresent() || keeper.filter(ReplicaKeeper::needsCopy).isPresent()) {
-      return new Described(ServerCondition.NEEDS_COPY, defect.orElse(problem));
+      boolean rewindFailed =
+          observed.state().data() == Data.DAMAGED
+              && keeper.filter(ReplicaKeeper::needsCopy).isPresent();
+      return new Described(
+          ServerCondition.NEEDS_COPY, rewindFailed ? problem : defect.orElse(problem));
     }
     DatabaseState state = observed.state();
     // That the record does not name this node is no cause of its server's state.
-    boolean unnamed =
-        context.register().chosen().filter(it -> !it.names(context.self())).isPresent();
-    String detail =
-        problem.isEmpty() && !state.streaming() && !unnamed ? eligibility.reason() : problem;
+    String objection =
+        context
+            .register()
+            .chosen()
+            .filter(it -> it.names(context.self()))
+            .flatMap(it -> observed.findObjection(context.self(), it))
+            .orElse("");
+    String detail = problem.isEmpty() ? objection : problem;
+
     return switch (state.activity()) {
       case STOPPED -> new Described(ServerCondition.STOPPED, detail);
       case BUSY -> new Described(ServerCondition.BUSY, detail);
       case UNRESPONSIVE -> new Described(ServerCondition.UNRESPONSIVE, detail);
+      case INACCESSIBLE -> new Described(ServerCondition.UNKNOWN, detail);
       case READY ->
           state
               .primary()
               .map(it -> describePrimary(it, supervisor))
-              .orElseGet(() -> describeReplica(state, problem));
+              .orElseGet(() -> describeReplica(state, detail));
     };
   }
 
@@ -161,14 +179,20 @@ final class OwnReport {
         .orElse(LogPosition.NONE);
   }
 
-  private static List<ReplicaLag> lagsOf(DatabaseState state) {
+  private List<ReplicaLag> lagsOf(DatabaseState state) {
     return state.primary().stream()
         .flatMap(it -> it.sessions().stream())
-        .map(
-            it ->
-                new ReplicaLag(
-                    it.node(), it.streaming(), Math.max(0, state.logEnd().offset() - it.flushed())))
+        .map(it -> new ReplicaLag(it.node(), it.streaming(), lagOf(it, state.logEnd())))
         .toList();
+  }
+
+  /** An idle replica sends its replay position to the primary only every few seconds. */
+  private long lagOf(DatabaseState.Session session, LogPosition logEnd) {
+    LogPosition reported = context.peers().securedBy(session.node());
+    long replayed =
+        Math.max(
+            session.replayed(), reported.timeline() == logEnd.timeline() ? reported.offset() : 0);
+    return Math.max(0, logEnd.offset() - Math.min(session.flushed(), replayed));
   }
 
   Optional<ReplicationMessage.Report> latest() {

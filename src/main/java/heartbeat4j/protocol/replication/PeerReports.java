@@ -6,11 +6,14 @@ import heartbeat4j.protocol.replication.model.LogPosition;
 import heartbeat4j.protocol.replication.model.ReplicationMessage;
 import heartbeat4j.protocol.replication.model.ReplicationRecord;
 import heartbeat4j.protocol.replication.model.ServerCondition;
+import heartbeat4j.protocol.replication.model.ServerReadiness;
 import heartbeat4j.protocol.replication.register.MemberCopies;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * The other members' recent reports, and the floor: the highest position that some member knows to
@@ -21,6 +24,7 @@ final class PeerReports {
 
   private final SortedMap<NodeName, Received> byMember = new TreeMap<>();
   private List<NodeName> deadMembers = List.of();
+  private Set<NodeName> standbyMembers = new TreeSet<>();
   private long floorLineage;
   private LogPosition floor = LogPosition.NONE;
 
@@ -31,6 +35,31 @@ final class PeerReports {
 
   void setDeadMembers(List<NodeName> members) {
     deadMembers = members;
+  }
+
+  void setStandbyMembers(Set<NodeName> members) {
+    standbyMembers = members;
+  }
+
+  boolean isInStandby(NodeName member) {
+    return standbyMembers.contains(member);
+  }
+
+  /** Unlike {@link #isOffline}, this does not wait until the member's last report has expired. */
+  boolean isDead(NodeName member) {
+    return deadMembers.contains(member);
+  }
+
+  LogPosition securedBy(NodeName member) {
+    return Optional.ofNullable(byMember.get(member))
+        .map(it -> it.report().secured())
+        .orElse(LogPosition.NONE);
+  }
+
+  ServerReadiness readinessOf(NodeName member) {
+    return Optional.ofNullable(byMember.get(member))
+        .map(it -> it.report().readiness())
+        .orElse(ServerReadiness.NONE);
   }
 
   void retain(List<NodeName> members) {

@@ -22,6 +22,7 @@ import java.util.Optional;
  * <ul>
  *   <li>A replica first changes the record to "this node, no replica", and is promoted afterwards.
  *       Every later primary has then streamed its timeline, so no timeline number is used twice.
+ *       All local checks and writes precede that {@link Claim}.
  *   <li>A primary keeps the record's replica, and requires it before the server starts.
  * </ul>
  */
@@ -36,6 +37,9 @@ final class PrimaryStart implements RequestTask {
    */
   private static final Duration MAJORITY_TIMEOUT = Duration.ofSeconds(60);
 
+  /** The time that the replay gets before the queries on the replica are ended. */
+  private static final Duration PROMOTION_REPEAT = Duration.ofSeconds(1);
+
   private static final String NO_MAJORITY = "no majority has confirmed the record";
 
   private final ReplicationContext context;
@@ -44,6 +48,10 @@ final class PrimaryStart implements RequestTask {
   private Optional<Proposal> proposal = Optional.empty();
   private Moment warnAt = Moment.NEVER;
   private Moment giveUpAt = Moment.NEVER;
+  private Moment promoteAgainAt = Moment.NEVER;
+
+  /** When this task has last taken a step; the server must make progress from then on. */
+  private Moment steppedAt;
 
   /** The result of this task's last proposal. */
   private Optional<ReplicationRecord> confirmed = Optional.empty();
@@ -55,6 +63,7 @@ final class PrimaryStart implements RequestTask {
     this.context = context;
     this.server = context.server();
     this.begunAt = now;
+    this.steppedAt = now;
     server.invalidate();
   }
 
@@ -70,10 +79,19 @@ final class PrimaryStart implements RequestTask {
     if (server.isBusy()) {
       return Optional.empty();
     }
+    Moment stallsAt = Moment.later(steppedAt, server.progressAt()).plus(LocalServer.STALL_TIME);
+    if (context.isDue(now, stallsAt)) {
+      return Ending.failed(describeStall());
+    }
     Duration poll = Durations.longer(POLL_MIN, Durations.divide(now.since(begunAt), 20));
     server.inspectEvery(
         server.failure().isPresent() ? POLL_MAX : Durations.shorter(poll, POLL_MAX));
     return server.current().flatMap(observed -> decide(now, observed));
+  }
+
+  private String describeStall() {
+    return "the server has made no progress for %d s; %s"
+        .formatted(LocalServer.STALL_TIME.toSeconds(), server.failure().orElse("see its log"));
   }
 
   private boolean awaitsMajority(Moment now) {
@@ -83,6 +101,7 @@ final class PrimaryStart implements RequestTask {
     confirmed = proposal.get().result();
     if (confirmed.isPresent()) {
       proposal = Optional.empty();
+      steppedAt = now;
       server.invalidate();
     } else if (context.isDue(now, warnAt)) {
       warnAt = Moment.NEVER;
@@ -109,28 +128,49 @@ final class PrimaryStart implements RequestTask {
   }
 
   private Optional<Ending> promote(Moment now, ServerInspection observed, boolean verified) {
-    if (!observed.state().isRunning()) {
-      return startServer();
+    DatabaseState state = observed.state();
+    if (!state.isRunning()) {
+      return startServer(now);
     }
-    if (observed.state().activity() != Activity.READY || !verified) {
-      return Optional.empty();
-    }
-    if (confirmed.filter(this::namesOnlyThisNode).isEmpty()) {
+    if (calls.isEmpty() && ReplicaKeeper.needsNewProgram(state)) {
+      runOnce(now, new DriverOperation.Stop());
+    } else if (verified && confirmed.filter(this::namesOnlyThisNode).isPresent()) {
+      requestPromotion(now);
+    } else if (verified
+        && !runOnce(
+            now,
+            new DriverOperation.PreparePromotion(context.settings().requirementWithoutReplica()))) {
       propose(now, base -> claim(base, observed));
-    } else if (!runOnce(new DriverOperation.Require(requirement()))
-        && runOnce(new DriverOperation.Promote())) {
-      context.log(Notice.Level.INFO, "promoting the replica", "it has every acknowledged commit");
     }
     return Optional.empty();
   }
 
+  private void requestPromotion(Moment now) {
+    if (runOnce(now, new DriverOperation.Require(requirement()))) {
+      return;
+    }
+    if (runOnce(now, new DriverOperation.Promote())) {
+      context.log(Notice.Level.INFO, "promoting the replica", "it has every acknowledged commit");
+      promoteAgainAt = now.plus(PROMOTION_REPEAT);
+    } else if (context.isDue(now, promoteAgainAt)) {
+      // The first request stands, so a failure of this one does not fail the start.
+      LocalServer.Call _ = server.run(new DriverOperation.Promote());
+      promoteAgainAt = now.plus(PROMOTION_REPEAT);
+    }
+  }
+
   private ReplicationRecord claim(ReplicationRecord base, ServerInspection observed) {
+    DatabaseState state = observed.state();
     boolean permitted =
         observed.findObjection(context.self(), base).isEmpty()
-            && observed.state().logEnd().hasReached(base.position());
-    return permitted && !namesOnlyThisNode(base)
-        ? base.withPrimary(context.self(), observed.state().address(), context.wallSeconds())
-        : base;
+            && state.logEnd().hasReached(base.position());
+    if (!permitted || namesOnlyThisNode(base)) {
+      return base;
+    }
+    context.setClaim(
+        Optional.of(new Claim(base, state.logEnd().timeline()))
+            .filter(_ -> !base.primary().equals(context.self())));
+    return base.withPrimary(context.self(), state.address(), context.wallSeconds());
   }
 
   private boolean namesOnlyThisNode(ReplicationRecord record) {
@@ -147,13 +187,15 @@ final class PrimaryStart implements RequestTask {
       propose(now, context::withoutReplica);
       return Optional.empty();
     }
-    if (runOnce(new DriverOperation.Require(requirement())) || !verified) {
+    if (runOnce(now, new DriverOperation.Require(requirement())) || !verified) {
       return Optional.empty();
     }
     if (!state.isRunning()) {
-      return startServer();
+      return startServer(now);
     }
-    return state.activity() == Activity.READY ? Ending.succeeded("") : Optional.empty();
+    boolean serves =
+        state.activity() == Activity.READY || state.activity() == Activity.INACCESSIBLE;
+    return serves ? Ending.succeeded("") : Optional.empty();
   }
 
   /** Restoring the requirement would hide that the named replica may lack commits. */
@@ -170,18 +212,19 @@ final class PrimaryStart implements RequestTask {
         .orElse(context.settings().requirementWithoutReplica());
   }
 
-  private Optional<Ending> startServer() {
-    return runOnce(new DriverOperation.Start())
+  private Optional<Ending> startServer(Moment now) {
+    return runOnce(now, new DriverOperation.Start())
         ? Optional.empty()
         : Ending.failed("the server has exited; see its log");
   }
 
   /** Whether the operation had not been run before. */
-  private boolean runOnce(DriverOperation operation) {
+  private boolean runOnce(Moment now, DriverOperation operation) {
     if (calls.stream().anyMatch(it -> it.operation().equals(operation))) {
       return false;
     }
     calls.add(server.run(operation));
+    steppedAt = now;
     return true;
   }
 

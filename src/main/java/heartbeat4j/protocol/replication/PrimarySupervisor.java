@@ -10,6 +10,8 @@ import heartbeat4j.protocol.replication.model.LogPosition;
 import heartbeat4j.protocol.replication.model.ReplicationRecord;
 import heartbeat4j.protocol.replication.model.Requirement;
 import heartbeat4j.protocol.replication.model.ServerCondition;
+import heartbeat4j.protocol.replication.model.ServerReadiness;
+import heartbeat4j.protocol.replication.model.UnmetCondition;
 import heartbeat4j.protocol.replication.register.Proposal;
 import heartbeat4j.protocol.replication.register.RecordChange;
 import java.time.Duration;
@@ -81,7 +83,7 @@ final class PrimarySupervisor {
     previousLogEnd = logEnd;
     Optional<DatabaseState.Primary> primary = observed.state().primary();
     logEnd = primary.isPresent() ? observed.state().logEnd().offset() : Long.MAX_VALUE;
-    primary.ifPresent(it -> commits.record(observed.requestedAt(), it));
+    primary.ifPresent(it -> commits.record(observed.requestedAt(), it, logEnd));
   }
 
   private void decide(Moment now, ServerInspection observed, ReplicationRecord record) {
@@ -156,9 +158,18 @@ final class PrimarySupervisor {
               + (commits.isDisconnected() ? "is disconnected" : "makes no progress"));
     }
     PeerReports peers = context.peers();
+    if (other.filter(it -> peers.isReporting(it) && isReady(it) && !isReady(node)).isPresent()) {
+      return Optional.of("it is not ready to take over, and %s is".formatted(other.get()));
+    }
     return other
         .filter(it -> commits.isDisconnected() || (peers.isReporting(it) && peers.isOffline(node)))
         .map(it -> "it is not available, and %s is streaming".formatted(it));
+  }
+
+  private boolean isReady(NodeName node) {
+    ServerReadiness own = server.latest().orElseThrow().state().readiness();
+    return !context.peers().isInStandby(node)
+        && context.peers().readinessOf(node).findObstacleToMoveFrom(own).isEmpty();
   }
 
   private void findReplica(Moment now, DatabaseState state, ReplicationRecord record) {
@@ -184,7 +195,10 @@ final class PrimarySupervisor {
     }
   }
 
-  /** A replica that keeps up: it has flushed what the log held at the previous inspection. */
+  /**
+   * A replica that keeps up: it has flushed what the log held at the previous inspection. One whose
+   * replay is held up cannot be entered, and would stop commits that use remote_apply.
+   */
   private Optional<NodeName> findCandidate(
       DatabaseState.Primary primary, ReplicationRecord record, Optional<NodeName> except) {
     List<NodeName> order = context.settings().dataNodes();
@@ -193,8 +207,13 @@ final class PrimarySupervisor {
         .filter(it -> Math.min(it.sent(), it.flushed()) >= previousLogEnd)
         .map(DatabaseState.Session::node)
         .filter(it -> isPermitted(record, it) && !except.equals(Optional.of(it)))
+        .filter(
+            it ->
+                !context.settings().alone()
+                    || !context.peers().readinessOf(it).has(UnmetCondition.Kind.REPLAY_STALLED))
         .min(
             Comparator.comparing((NodeName it) -> !context.peers().isReporting(it))
+                .thenComparing(it -> !isReady(it))
                 .thenComparing(order::indexOf));
   }
 

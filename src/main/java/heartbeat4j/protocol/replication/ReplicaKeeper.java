@@ -8,6 +8,8 @@ import heartbeat4j.protocol.replication.model.DatabaseState;
 import heartbeat4j.protocol.replication.model.DatabaseState.Data;
 import heartbeat4j.protocol.replication.model.DriverOperation;
 import heartbeat4j.protocol.replication.model.ReplicationRecord;
+import heartbeat4j.protocol.replication.model.UnmetCondition;
+import heartbeat4j.protocol.replication.register.Proposal;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -15,6 +17,9 @@ import java.util.Optional;
  * Keeps the local server a replica of the primary that the record names. While it does not stream,
  * this repeats a cycle: point it at the primary and start it; compare its log with the primary's;
  * rewind it if it has diverged. A former primary is stopped, and begins with the comparison.
+ *
+ * <p>It also restarts a replica whose program has been replaced, and withdraws an unused {@link
+ * Claim}.
  */
 final class ReplicaKeeper {
   /** The time that a replica gets to connect, and the shortest pause between two cycles. */
@@ -34,8 +39,10 @@ final class ReplicaKeeper {
   private final ReplayWatch replay = new ReplayWatch();
   private Optional<LocalServer.Call> call = Optional.empty();
   private Optional<DataReplacement> rewind = Optional.empty();
+  private Optional<Proposal> withdrawal = Optional.empty();
   private String address = "";
   private Moment resumeAt = Moment.LONG_AGO;
+  private Moment restartAt = Moment.LONG_AGO;
   private int cycles;
 
   /** Set by following the primary; cleared when the cycle ends. */
@@ -58,7 +65,8 @@ final class ReplicaKeeper {
     if (rewind.isPresent()) {
       rewind.get().advance().ifPresent(outcome -> onRewindEnded(now, outcome));
     }
-    if (rewind.isPresent() || server.isBusy()) {
+    withdrawal = withdrawal.filter(it -> it.result().isEmpty());
+    if (rewind.isPresent() || withdrawal.isPresent() || server.isBusy()) {
       return;
     }
     Optional<LocalServer.Call> ended = call;
@@ -82,21 +90,63 @@ final class ReplicaKeeper {
         context.log(Notice.Level.WARN, "stopping the local " + role, reason);
         run(new DriverOperation.Stop());
       }
-    } else if (record.primary().equals(self)
-        || address.isEmpty()
-        || observed.findDefect(self, record).isPresent()) {
+    } else if (observed.findDefect(self, record).isPresent()) {
+      // The problem says why a rewind has left the data damaged.
+      if (state.data() != Data.DAMAGED) {
+        reset();
+      }
+    } else if (record.primary().equals(self) || address.isEmpty()) {
       reset();
-    } else if (replay.demandsRestart(observed, record)) {
-      context.log(
-          Notice.Level.INFO, "restarting the replica", "it does not reach the primary's timeline");
+      context
+          .claim()
+          .filter(it -> it.isInForce(self, record))
+          .ifPresent(it -> withdraw(now, it, observed, record));
+    } else if (state.readiness().findObstacleTo(UnmetCondition.Impact.START).isPresent()) {
       reset();
-      run(new DriverOperation.Stop());
+    } else if (needsNewProgram(state) && context.peers().runsAsPrimary(record.primary())) {
+      restart(now, "its program has been replaced");
+    } else if (state.readiness().permitsRestart() && replay.demandsRestart(observed, record)) {
+      restart(now, "it does not reach the primary's timeline");
+
     } else if (state.streaming() && state.upstream().equals(address)) {
       reset();
     } else if (context.isDue(now, resumeAt)) {
       continueCycle(now, state, record);
     } else if (cycles == 0) {
       server.inspectEvery(POLL);
+    }
+  }
+
+  private void withdraw(
+      Moment now, Claim claim, ServerInspection observed, ReplicationRecord record) {
+    if (observed.state().isRunning()) {
+      restart(now, "its promotion has been given up");
+    } else if (claim.isUnused(observed.state())
+        && observed.showsPositionFor(context.self(), record)
+        && observed.findObjection(context.self(), record).isEmpty()) {
+      context.log(
+          Notice.Level.INFO,
+          "returning the record to " + claim.base().primary(),
+          "this node has not been promoted");
+      withdrawal =
+          Optional.of(
+              context.register().propose(claim.withdrawal(context.self(), context.wallSeconds())));
+    }
+  }
+
+  /** Whether a running server should be restarted, so that it runs the installed program. */
+  static boolean needsNewProgram(DatabaseState state) {
+    return state.readiness().has(UnmetCondition.Kind.PROGRAM_REPLACED)
+        && state.readiness().permitsRestart();
+  }
+
+  /** The next cycle starts the server again. */
+  private void restart(Moment now, String reason) {
+    if (context.isDue(now, restartAt)) {
+      restartAt = now.plus(PAUSE);
+      context.log(Notice.Level.INFO, "restarting the replica", reason);
+      reset();
+      run(new DriverOperation.Stop());
     }
   }
 

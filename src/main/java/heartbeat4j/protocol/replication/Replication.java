@@ -2,6 +2,7 @@ package heartbeat4j.protocol.replication;
 
 import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.Notice;
 import heartbeat4j.protocol.replication.model.DatabaseState;
 import heartbeat4j.protocol.replication.model.DriverOperation;
 import heartbeat4j.protocol.replication.model.ReplicationAction;
@@ -17,6 +18,7 @@ import heartbeat4j.protocol.replication.register.Register;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -34,12 +36,16 @@ public final class Replication {
 
   private record Active(long id, ReplicationRequest request, RequestTask task) {}
 
+  private record DelayedStop(long id, ReplicationRequest.Stop request) {}
+
   private final ReplicationContext context;
   private final EligibilityCheck eligibility;
   private final StatusCalls statusCalls;
   private final OwnReport report;
+  private final StopDelay stopDelay;
   private final SortedMap<NodeName, Moment> incompleteSince = new TreeMap<>();
   private Optional<Active> active = Optional.empty();
+  private Optional<DelayedStop> delayedStop = Optional.empty();
   private Optional<PrimarySupervisor> supervisor = Optional.empty();
   private Optional<ReplicaKeeper> keeper = Optional.empty();
 
@@ -63,6 +69,7 @@ public final class Replication {
     eligibility = new EligibilityCheck(now, context);
     statusCalls = new StatusCalls(now, context);
     report = new OwnReport(context, eligibility);
+    stopDelay = new StopDelay(context);
   }
 
   public List<ReplicationAction> step(Moment now, ReplicationEvent event) {
@@ -70,6 +77,7 @@ public final class Replication {
     handle(now, event);
     context.peers().expire(now);
     advanceRegister(now);
+    advanceDelayedStop(now);
     advanceRequest(now);
     advanceRole(now);
     statusCalls.advance(now);
@@ -79,7 +87,7 @@ public final class Replication {
       context.server().inspectIfDue(now, this::createExpectation);
     }
     if (context.settings().keepsData()) {
-      eligibility.update(now);
+      eligibility.update(now, isStarting());
     }
     report.update(now, supervisor, keeper);
     return context.takeActions();
@@ -92,11 +100,13 @@ public final class Replication {
           context.setSettings(settings);
       case ReplicationEvent.DeadMembersChanged(List<NodeName> members) ->
           context.peers().setDeadMembers(members);
+      case ReplicationEvent.StandbyMembersChanged(Set<NodeName> members) ->
+          context.peers().setStandbyMembers(members);
       case ReplicationEvent.MessageArrived(NodeName sender, ReplicationMessage message) ->
           onMessage(now, sender, message);
       case ReplicationEvent.StoreFinished(boolean durable) ->
           context.register().onStoreFinished(now, durable);
-      case ReplicationEvent.Inspected(DatabaseState state) -> context.server().onInspected(state);
+      case ReplicationEvent.Inspected(DatabaseState state) -> onInspected(state);
       case ReplicationEvent.InspectionFailed(String reason) ->
           context.server().onInspectionFailed(reason);
       case ReplicationEvent.OperationFinished(long id, DriverOperation.Outcome outcome) ->
@@ -104,6 +114,13 @@ public final class Replication {
       case ReplicationEvent.Requested(long id, ReplicationRequest request) ->
           onRequested(now, id, request);
       case ReplicationEvent.Cancelled(long id) -> onCancelled(id);
+    }
+  }
+
+  private void onInspected(DatabaseState state) {
+    context.server().onInspected(state);
+    if (state.data() != DatabaseState.Data.REPLICA) {
+      context.setClaim(Optional.empty());
     }
   }
 
@@ -135,6 +152,13 @@ public final class Replication {
       reply(id, isStop ? Result.SUCCEEDED : Result.FAILED, "this node's data is being replaced");
     } else if (active.isPresent() && !isStop && !(request instanceof ReplicationRequest.Start)) {
       reply(id, Result.FAILED, "another operation on the database is in progress");
+    } else if (request instanceof ReplicationRequest.Stop stop
+        && delayedStop.isEmpty()
+        && active.isEmpty()
+        && stopDelay.appliesTo(now, stop)) {
+      context.log(
+          Notice.Level.INFO, "the stop waits for a replica", "no other node could take over yet");
+      delayedStop = Optional.of(new DelayedStop(id, stop));
     } else {
       begin(now, id, request);
     }
@@ -147,6 +171,8 @@ public final class Replication {
       return;
     }
     active.ifPresent(_ -> endRequest(Result.FAILED, "a start or stop has interrupted it"));
+    delayedStop.ifPresent(it -> reply(it.id(), Result.FAILED, "another request has replaced it"));
+    delayedStop = Optional.empty();
     dropRole();
     RequestTask task =
         switch (request) {
@@ -162,6 +188,7 @@ public final class Replication {
 
   private void onCancelled(long id) {
     statusCalls.cancel(id);
+    delayedStop = delayedStop.filter(it -> it.id() != id);
     if (active.filter(it -> it.id() == id).isPresent()) {
       cancelled = true;
       if (!(active.get().request() instanceof ReplicationRequest.Copy)) {
@@ -202,10 +229,24 @@ public final class Replication {
     incomplete.forEach(member -> incompleteSince.putIfAbsent(member, now));
   }
 
+  private void advanceDelayedStop(Moment now) {
+    Optional<DelayedStop> due = delayedStop.filter(it -> !stopDelay.appliesTo(now, it.request()));
+    if (due.isPresent()) {
+      delayedStop = Optional.empty();
+      onRequested(now, due.get().id(), new ReplicationRequest.Stop());
+    }
+  }
+
   private void advanceRequest(Moment now) {
-    active
-        .flatMap(it -> it.task().advance(now))
-        .ifPresent(ending -> endRequest(ending.result(), ending.text()));
+    Optional<RequestTask.Ending> ending = active.flatMap(it -> it.task().advance(now));
+    if (isStarting() && ending.filter(it -> it.result() == Result.SUCCEEDED).isPresent()) {
+      stopDelay.onPrimaryStarted(now);
+    }
+    ending.ifPresent(it -> endRequest(it.result(), it.text()));
+  }
+
+  private boolean isStarting() {
+    return active.filter(it -> it.request() instanceof ReplicationRequest.Start).isPresent();
   }
 
   private void advanceRole(Moment now) {

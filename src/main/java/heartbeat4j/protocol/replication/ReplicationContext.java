@@ -24,6 +24,9 @@ final class ReplicationContext {
   private ReplicationSettings settings;
   private Moment wakeAt = Moment.LONG_AGO;
 
+  /** Set when a start proposes it; cleared once the local data is no longer a replica's. */
+  private Optional<Claim> claim = Optional.empty();
+
   ReplicationContext(
       ReplicationSettings settings, StoredCopy stored, long proposer, LongSupplier wallSeconds) {
     this.settings = settings;
@@ -60,6 +63,14 @@ final class ReplicationContext {
 
   long wallSeconds() {
     return wallSeconds.getAsLong();
+  }
+
+  Optional<Claim> claim() {
+    return claim;
+  }
+
+  void setClaim(Optional<Claim> changed) {
+    claim = changed;
   }
 
   /** The change with which a primary gives up its replica. */

@@ -51,11 +51,28 @@ final class StatusCalls {
     if (!observed.state().isRunningAsPrimary() || context.isForeign(observed)) {
       return Optional.of(new ReplicationAction.Reply(request, Result.NOT_RUNNING, ""));
     }
+    if (observed.state().activity() == Activity.INACCESSIBLE) {
+      String reason = "the server refuses the cluster's sessions";
+      return Optional.of(new ReplicationAction.Reply(request, Result.UNKNOWN, reason));
+    }
+    if (hasStalled(observed)) {
+      String reason =
+          "its recovery has made no progress for %d s"
+              .formatted(LocalServer.STALL_TIME.toSeconds());
+      return Optional.of(new ReplicationAction.Reply(request, Result.FAILED, reason));
+    }
     boolean recognised =
         context.register().bestKnown().isPresent() || context.isDue(now, recordDueAt);
     return recognised && observed.state().activity() != Activity.UNRESPONSIVE
         ? Optional.of(new ReplicationAction.Reply(request, Result.SUCCEEDED, ""))
         : Optional.empty();
+  }
+
+  private boolean hasStalled(ServerInspection observed) {
+    return observed.state().activity() == Activity.BUSY
+        && observed
+            .requestedAt()
+            .hasReached(context.server().progressAt().plus(LocalServer.STALL_TIME));
   }
 
   private void send(ReplicationAction.Reply reply) {

@@ -13,6 +13,8 @@ import heartbeat4j.protocol.replication.model.ReplicationRecord.Lineage;
 import heartbeat4j.protocol.replication.model.ReplicationSettings;
 import heartbeat4j.protocol.replication.model.ReplicationView;
 import heartbeat4j.protocol.replication.model.ServerCondition;
+import heartbeat4j.protocol.replication.model.ServerReadiness;
+import heartbeat4j.protocol.replication.model.UnmetCondition;
 import heartbeat4j.protocol.replication.model.Voters;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -47,6 +49,8 @@ public final class DatabaseFixture {
               BOB, ServerCondition.STREAMING,
               CAROL, ServerCondition.WITNESS));
   private final Map<NodeName, String> details = new TreeMap<>();
+  private final Map<NodeName, List<UnmetCondition>> unmet = new TreeMap<>();
+  private final Map<NodeName, SortedMap<ServerReadiness.Aspect, Long>> checksums = new TreeMap<>();
   private final Set<NodeName> dead = new TreeSet<>();
   private final Set<NodeName> blank = new TreeSet<>();
   private final Set<NodeName> emptied = new TreeSet<>();
@@ -75,6 +79,19 @@ public final class DatabaseFixture {
   public DatabaseFixture report(NodeName node, ServerCondition condition, String detail) {
     conditions.put(node, condition);
     details.put(node, detail);
+    return this;
+  }
+
+  public DatabaseFixture unmet(
+      NodeName node, UnmetCondition.Kind kind, String cause, String remedy) {
+    unmet
+        .computeIfAbsent(node, _ -> new ArrayList<>())
+        .add(new UnmetCondition(kind, cause, remedy));
+    return this;
+  }
+
+  DatabaseFixture checksum(NodeName node, ServerReadiness.Aspect aspect, long value) {
+    checksums.computeIfAbsent(node, _ -> new TreeMap<>()).put(aspect, value);
     return this;
   }
 
@@ -125,7 +142,7 @@ public final class DatabaseFixture {
     return this;
   }
 
-  DatabaseFixture ineligible(NodeName node) {
+  public DatabaseFixture ineligible(NodeName node) {
     ineligible.add(node);
     return this;
   }
@@ -180,7 +197,7 @@ public final class DatabaseFixture {
         && conditions.get(node) != ServerCondition.NEEDS_COPY;
   }
 
-  private ReplicationView view() {
+  public ReplicationView view() {
     SortedMap<NodeName, Report> reports = new TreeMap<>();
     conditions.keySet().forEach(it -> reports.put(it, reportOf(it)));
     var record =
@@ -225,6 +242,8 @@ public final class DatabaseFixture {
         details.getOrDefault(node, ""),
         Optional.of(isEligible(node)),
         dataNodes.contains(node) && !emptied.contains(node) ? SECURED : LogPosition.NONE,
-        lags);
+        lags,
+        new ServerReadiness(
+            unmet.getOrDefault(node, List.of()), checksums.getOrDefault(node, new TreeMap<>())));
   }
 }

@@ -234,7 +234,7 @@ class ReplicatedStatusTest {
 
     assertProblems(
         """
-        critical group_not_running: group 192.0.2.10 runs nowhere: every commit is on alice and \
+        critical group_not_running: group 192.0.2.10 runs nowhere: the record names alice and \
         bob, but alice is dead and bob cannot become primary (its data is outdated)
           start alice, or repair the database on bob; to give the newest commits up, run ha \
         replica accept-loss NAME on bob
@@ -247,7 +247,7 @@ class ReplicatedStatusTest {
 
     assertProblems(
         """
-        critical group_not_running: group 192.0.2.10 runs nowhere: every commit is on alice and \
+        critical group_not_running: group 192.0.2.10 runs nowhere: the record names alice and \
         bob, but alice is dead and bob cannot become primary (its data directory is empty)
           start alice, or repair the database on bob
         """);

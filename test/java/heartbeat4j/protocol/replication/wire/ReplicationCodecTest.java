@@ -11,16 +11,20 @@ import heartbeat4j.protocol.replication.model.ReplicaLag;
 import heartbeat4j.protocol.replication.model.ReplicationMessage;
 import heartbeat4j.protocol.replication.model.ReplicationRecord;
 import heartbeat4j.protocol.replication.model.ServerCondition;
+import heartbeat4j.protocol.replication.model.ServerReadiness;
 import heartbeat4j.protocol.replication.model.StoredCopy;
+import heartbeat4j.protocol.replication.model.UnmetCondition;
 import heartbeat4j.protocol.replication.model.Voters;
 import heartbeat4j.protocol.wire.Segment;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The text of messages and stored copies, with seeded random values. */
@@ -89,6 +93,27 @@ class ReplicationCodecTest {
   }
 
   @Test
+  void reportWithoutChecksOrWithThoseOfALaterReleaseIsRead() {
+    List<Message.Text> fields = new ArrayList<>(ReplicationCodec.encode(DATABASE, report("")));
+    fields.removeIf(it -> it.name().matches("r_(unmet.|cause.|remedy.|checksums)"));
+    assertEquals(ServerReadiness.NONE, readinessIn(fields));
+
+    fields.add(new Message.Text("r_unmet0", "LATER"));
+    fields.add(new Message.Text("r_checksums", "LATER 1 LISTENER 2"));
+
+    assertEquals(
+        new ServerReadiness(
+            List.of(new UnmetCondition(UnmetCondition.Kind.OTHER, "", "")),
+            new TreeMap<>(Map.of(ServerReadiness.Aspect.LISTENER, 2L))),
+        readinessIn(fields));
+  }
+
+  private static ServerReadiness readinessIn(List<Message.Text> fields) {
+    return ((ReplicationMessage.Report) ReplicationCodec.decode(fields).orElseThrow().message())
+        .readiness();
+  }
+
+  @Test
   void longDetailIsCut() {
     List<Message.Text> fields = ReplicationCodec.encode(DATABASE, report("x".repeat(5000)));
 
@@ -150,7 +175,22 @@ class ReplicationCodecTest {
         position(),
         voters().keySet().stream()
             .map(node -> new ReplicaLag(node, random.nextBoolean(), random.nextLong()))
-            .toList());
+            .toList(),
+        readiness());
+  }
+
+  private ServerReadiness readiness() {
+    UnmetCondition.Kind[] kinds = UnmetCondition.Kind.values();
+    SortedMap<ServerReadiness.Aspect, Long> checksums = new TreeMap<>();
+    Stream.of(ServerReadiness.Aspect.values())
+        .filter(_ -> random.nextBoolean())
+        .forEach(it -> checksums.put(it, random.nextLong()));
+    return new ServerReadiness(
+        Stream.generate(
+                () -> new UnmetCondition(kinds[random.nextInt(kinds.length)], text(), text()))
+            .limit(random.nextInt(3))
+            .toList(),
+        checksums);
   }
 
   private StoredCopy copy() {

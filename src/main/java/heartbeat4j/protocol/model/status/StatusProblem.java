@@ -31,6 +31,9 @@ public record StatusProblem(
     Optional<String> cause,
     List<ResourceFailure> failures) {
 
+  /** In a next step, this precedes a shell command, which extends to the end of the step. */
+  public static final String RUN = ", run: ";
+
   public StatusProblem {
     failures = List.copyOf(failures);
   }
@@ -423,7 +426,21 @@ public record StatusProblem(
     COMMITS_WAITING(
         SubjectType.GROUP,
         "commits to a database of group %s wait for a replica",
-        "run\nha replica");
+        "run\nha replica"),
+
+    /**
+     * A data node lacks something that a takeover or its clients need, such as a valid
+     * configuration, a locale or a replay that keeps up.
+     */
+    DATABASE_CHECK_FAILED(
+        SubjectType.GROUP, "a node of a database of group %s is not ready", "run\nha replica"),
+
+    /**
+     * Clients that work with the primary may fail after a takeover, for example because of
+     * pg_hba.conf.
+     */
+    DATABASE_NODES_DIFFER(
+        SubjectType.GROUP, "the nodes of a database of group %s differ", "run\nha replica");
 
     private final SubjectType subjectType;
     private final String summary;
@@ -479,7 +496,8 @@ public record StatusProblem(
   /** The next step, divided before its command; undivided if another release has worded it. */
   public List<String> nextStepParts() {
     // Only the problems of a database have both a group and a cause. Each words its own step.
-    int command = nextStep.lastIndexOf(" ha ");
+    int shell = nextStep.indexOf(RUN);
+    int command = shell < 0 ? nextStep.lastIndexOf(" ha ") : shell + RUN.length() - 1;
     if (code.subjectType == SubjectType.GROUP && cause.isPresent() && command > 0) {
       return List.of(nextStep.substring(0, command), nextStep.substring(command + 1));
     }

@@ -17,6 +17,7 @@ import java.util.Optional;
  * @param upstream for replica data, the address that it is set up to follow; otherwise empty
  * @param streaming it is a replica that receives the log from its upstream
  * @param primary present exactly if it is {@link Activity#READY} with {@link Data#PRIMARY}
+ * @param progress changes while a recovery works, although the positions do not show it
  */
 public record DatabaseState(
     Data data,
@@ -27,7 +28,34 @@ public record DatabaseState(
     String address,
     String upstream,
     boolean streaming,
-    Optional<Primary> primary) {
+    Optional<Primary> primary,
+    ServerReadiness readiness,
+    long progress) {
+
+  /** The state before {@link #withChecks}. */
+  public DatabaseState(
+      Data data,
+      Activity activity,
+      String systemId,
+      LogPosition logEnd,
+      LogPosition secured,
+      String address,
+      String upstream,
+      boolean streaming,
+      Optional<Primary> primary) {
+    this(
+        data,
+        activity,
+        systemId,
+        logEnd,
+        secured,
+        address,
+        upstream,
+        streaming,
+        primary,
+        ServerReadiness.NONE,
+        0);
+  }
 
   /** What the data directory holds. */
   public enum Data {
@@ -48,6 +76,8 @@ public record DatabaseState(
     BUSY,
     /** It runs, and has not answered in time. */
     UNRESPONSIVE,
+    /** It accepts connections, but refuses the driver's. The positions come from its files. */
+    INACCESSIBLE,
     READY
   }
 
@@ -56,6 +86,7 @@ public record DatabaseState(
    *
    * @param requirement the setting in force, wherever it comes from
    * @param waitingCommits how many sessions wait for the synchronous replica
+   * @param oldestWaiting identifies the oldest of these commits; 0 if that is unknown
    * @param sessions at most one for each node, and only those of the cluster's replication role
    * @param hazard why a commit may be acknowledged without being safe on the required replica, such
    *     as another client with that replica's name; a clause
@@ -63,6 +94,7 @@ public record DatabaseState(
   public record Primary(
       Requirement requirement,
       int waitingCommits,
+      long oldestWaiting,
       List<Session> sessions,
       Optional<String> hazard) {
     public Primary {
@@ -87,6 +119,21 @@ public record DatabaseState(
       long sent,
       long flushed,
       long replayed) {}
+
+  public DatabaseState withChecks(ServerReadiness result, long recoveryProgress) {
+    return new DatabaseState(
+        data,
+        activity,
+        systemId,
+        logEnd,
+        secured,
+        address,
+        upstream,
+        streaming,
+        primary,
+        result,
+        recoveryProgress);
+  }
 
   public boolean isRunning() {
     return activity != Activity.STOPPED;

@@ -16,7 +16,16 @@ public sealed interface DriverOperation {
    */
   record Stop() implements DriverOperation {}
 
-  /** Requests the promotion of the running replica, which first replays all of its log. */
+  /**
+   * Makes every check and write that {@link Require} and {@link Promote} will need, without any
+   * effect on the server.
+   */
+  record PreparePromotion(Requirement requirement) implements DriverOperation {}
+
+  /**
+   * Requests the promotion of the running replica, which first replays all of its log. It needs no
+   * session. A repeated request also ends the queries on the replica, which can hold up the replay.
+   */
   record Promote() implements DriverOperation {}
 
   /** Succeeds after a checkpoint that began after the call. */
@@ -30,7 +39,7 @@ public sealed interface DriverOperation {
   record Follow(String address) implements DriverOperation {}
 
   /**
-   * Tests, without changing anything, whether the local data can follow the source: {@link
+   * Tests, without changing the data, whether the local data can follow the source: {@link
    * Outcome.Done} if so, otherwise {@link Outcome.Diverged} or {@link Outcome.NeedsCopy}.
    */
   record Compare(Source source) implements DriverOperation {}

@@ -2,6 +2,7 @@ package heartbeat4j.protocol.replication.model;
 
 import heartbeat4j.protocol.model.NodeName;
 import java.util.List;
+import java.util.Set;
 
 /** An input of the replication rules for one database. */
 public sealed interface ReplicationEvent {
@@ -16,6 +17,9 @@ public sealed interface ReplicationEvent {
       members = List.copyOf(members);
     }
   }
+
+  /** The members that an operator has put in standby; at first there are none. */
+  record StandbyMembersChanged(Set<NodeName> members) implements ReplicationEvent {}
 
   record MessageArrived(NodeName sender, ReplicationMessage message) implements ReplicationEvent {}
 

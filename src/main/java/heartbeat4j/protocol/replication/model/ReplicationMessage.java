@@ -30,6 +30,7 @@ public sealed interface ReplicationMessage {
    * @param eligible whether it could become primary; absent until it knows
    * @param secured see {@link DatabaseState}
    * @param lags on a primary, its connected replicas
+   * @param readiness the result of its checks of itself
    */
   record Report(
       long copyId,
@@ -40,7 +41,8 @@ public sealed interface ReplicationMessage {
       String detail,
       Optional<Boolean> eligible,
       LogPosition secured,
-      List<ReplicaLag> lags)
+      List<ReplicaLag> lags,
+      ServerReadiness readiness)
       implements ReplicationMessage {
     public Report {
       lags = List.copyOf(lags);

@@ -1,12 +1,36 @@
 package heartbeat4j.protocol.replication.model;
 
+import heartbeat4j.protocol.model.Durations;
+import java.time.Duration;
+
 /** A call of the resource by the core, or a command of the operator. */
 public sealed interface ReplicationRequest {
-  /** Makes this node the primary. It waits for a majority until it is cancelled. */
+  /** Makes this node the primary. It fails if it makes no progress. */
   record Start() implements ReplicationRequest {}
 
-  /** Stops a primary, and leaves a replica running. */
-  record Stop() implements ReplicationRequest {}
+  /**
+   * Stops a primary, and leaves a replica running.
+   *
+   * @param replicaWait until this long after its start, a primary first lets a replica catch up
+   */
+  record Stop(Duration replicaWait) implements ReplicationRequest {
+    private static final Duration REPLICA_WAIT_MAX = Duration.ofSeconds(30);
+
+    public Stop() {
+      this(Duration.ZERO);
+    }
+
+    /**
+     * The stop for a job of the core. A node that is giving its group up must stop at once.
+     *
+     * @param owner this node still owns the group, as after the failed start of another resource
+     */
+    public static Stop forJob(boolean owner, Duration limit) {
+      return owner
+          ? new Stop(Durations.shorter(REPLICA_WAIT_MAX, Durations.divide(limit, 4)))
+          : new Stop();
+    }
+  }
 
   /** Asks whether a primary runs here. A primary that does not respond gets no answer. */
   record Status() implements ReplicationRequest {}

@@ -12,6 +12,7 @@ import heartbeat4j.protocol.replication.model.ReplicationRecord;
 import heartbeat4j.protocol.replication.model.ReplicationView;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeSet;
 
 /** The status and the problems of one database, as one member sees them. */
 public final class DatabaseAssessment {
@@ -23,6 +24,23 @@ public final class DatabaseAssessment {
     facts = new DatabaseFacts(view, context);
     obstacle = context.disabled() ? Optional.empty() : new StartObstacles(facts).find();
     faults = ReplicationFaults.of(facts, obstacle);
+  }
+
+  /** Why a running primary on that node should not be moved to its synchronous replica now. */
+  public static Optional<String> findObstacleToLeaving(ReplicationView view, String node) {
+    DatabaseFacts facts =
+        new DatabaseFacts(
+            view,
+            new DatabaseContext(
+                "", false, view.reports().keySet(), new TreeSet<>(), Long::toString));
+    return view.record()
+        .filter(it -> it.primary().text().equalsIgnoreCase(node) && facts.isPrimaryRunning())
+        .flatMap(ReplicationRecord::replica)
+        .flatMap(replica -> facts.obstacleOf(replica).map(it -> it.describe(replica)))
+        .map(
+            it ->
+                "%s cannot leave %s: %s; ha replica shows the next step"
+                    .formatted(facts.name(), node, it));
   }
 
   /** For an enabled group, there are none only if a failover now would lose no commit. */
@@ -92,7 +110,7 @@ public final class DatabaseAssessment {
         node.text(),
         OpenEnum.of(role),
         OpenEnum.of(facts.stateOf(node)),
-        facts.detailOf(node),
+        facts.obstacleOf(node).map(it -> it.describe(node)).orElse(facts.detailOf(node)),
         facts.behindBytes(node),
         serving ? Optional.empty() : Optional.of(facts.canTakeOver(node)));
   }

@@ -9,6 +9,8 @@ import heartbeat4j.protocol.replication.model.ReplicationMessage.Report;
 import heartbeat4j.protocol.replication.model.ReplicationRecord;
 import heartbeat4j.protocol.replication.model.ReplicationView;
 import heartbeat4j.protocol.replication.model.ServerCondition;
+import heartbeat4j.protocol.replication.model.ServerReadiness;
+import heartbeat4j.protocol.replication.model.UnmetCondition;
 import heartbeat4j.protocol.replication.model.Voters;
 import java.util.Collection;
 import java.util.List;
@@ -37,6 +39,20 @@ record DatabaseFacts(ReplicationView view, DatabaseContext context) {
 
   String detailOf(NodeName node) {
     return reportOf(node).map(Report::detail).orElse("");
+  }
+
+  ServerReadiness readinessOf(NodeName node) {
+    return reportOf(node).map(Report::readiness).orElse(ServerReadiness.NONE);
+  }
+
+  /** The unmet condition for which the node says that it cannot become primary. */
+  Optional<UnmetCondition> obstacleOf(NodeName node) {
+    if (!namedNodes().contains(node) || eligibilityOf(node).orElse(true)) {
+      return Optional.empty();
+    }
+    return isPrimaryRunning()
+        ? readinessOf(node).findObstacleToMoveFrom(readinessOf(namedNodes().getFirst()))
+        : readinessOf(node).findObstacleTo(UnmetCondition.Impact.PROMOTION);
   }
 
   /** The nodes that have every commit, the primary first. */

@@ -6,15 +6,25 @@ import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.status.DatabaseStatus.State;
 import heartbeat4j.protocol.model.status.StatusProblem.Code;
 import heartbeat4j.protocol.replication.model.ReplicationRecord;
+import heartbeat4j.protocol.replication.model.UnmetCondition;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Lists the faults of a database. Unless its group is disabled, the list is empty only if a
  * failover would lose nothing and every online member has what it should have.
  */
 final class ReplicationFaults {
+  /** A copy fails while one of these conditions is unmet. */
+  private static final Set<UnmetCondition.Kind> PRECEDE_COPY =
+      EnumSet.of(
+          UnmetCondition.Kind.NOT_INSTALLED,
+          UnmetCondition.Kind.NOT_SET_UP,
+          UnmetCondition.Kind.SETTINGS_NOT_APPLICABLE);
+
   private final DatabaseFacts facts;
   private final List<Diagnosis> found = new ArrayList<>();
 
@@ -29,6 +39,7 @@ final class ReplicationFaults {
     obstacle.ifPresent(faults.found::add);
     if (!facts.context().disabled() && facts.isLoaded()) {
       faults.checkReports();
+      faults.found.addAll(new ReadinessFaults(facts).find());
     }
     facts.view().record().ifPresent(it -> faults.checkRecord(it, obstacle.isPresent()));
     return faults.found;
@@ -43,7 +54,14 @@ final class ReplicationFaults {
             facts.view().settings().alone()
                 ? "bring a replica back, or enough members for a majority"
                 : "bring a replica back, or set alone=yes for this database in ha.cf";
-        add(Code.COMMITS_WAITING, node, "commits on %s wait for a replica", nextStep);
+        // A primary whose settings cannot be changed keeps waiting for its former replica.
+        Optional<UnmetCondition> cause =
+            facts.readinessOf(node).findObstacleTo(UnmetCondition.Impact.PROMOTION);
+        add(
+            Code.COMMITS_WAITING,
+            node,
+            "commits on %s wait for a replica",
+            cause.map(UnmetCondition::remedy).orElse(nextStep));
       }
     }
   }
@@ -71,7 +89,7 @@ final class ReplicationFaults {
       if (facts.isPrimaryRunning() && !facts.context().disabled()) {
         checkReplica(record, node);
       } else if (facts.stateOf(node) == State.NEEDS_COPY && !(blocked && record.names(node))) {
-        addNeedsCopy(node, "when the primary runs, run ");
+        addNeedsCopy(node);
       }
     }
     if (!facts.isMajorityLost()) {
@@ -118,7 +136,9 @@ final class ReplicationFaults {
           replica,
           "the synchronous replica %s may not run the group",
           "stop the database server on %s, so that another node takes its place");
-    } else if (state == State.STREAMING && !facts.eligibilityOf(replica).orElse(false)) {
+    } else if (state == State.STREAMING
+        && !facts.eligibilityOf(replica).orElse(false)
+        && facts.obstacleOf(replica).isEmpty()) {
       add(
           Code.NO_SYNCHRONOUS_REPLICA,
           replica,
@@ -149,7 +169,7 @@ final class ReplicationFaults {
     String reason = "the replica %s " + describe(state);
     switch (state) {
       case STREAMING, OFFLINE, NO_REPORT -> {}
-      case NEEDS_COPY -> addNeedsCopy(node, "run ");
+      case NEEDS_COPY -> addNeedsCopy(node);
       case REWINDING, COPYING ->
           add(Code.REPLICA_NOT_STREAMING, node, reason, "wait until that has finished");
       case NOT_STREAMING ->
@@ -170,12 +190,19 @@ final class ReplicationFaults {
     }
   }
 
-  private void addNeedsCopy(NodeName node, String introduction) {
-    add(
-        Code.REPLICA_NEEDS_COPY,
-        node,
-        "the replica %s " + describe(State.NEEDS_COPY),
-        introduction + "ha replica copy " + facts.name() + " on %s");
+  private void addNeedsCopy(NodeName node) {
+    String copy =
+        (facts.isPrimaryRunning() ? "" : "when the primary runs, ")
+            + "run ha replica copy "
+            + facts.name()
+            + " on %s";
+    String nextStep =
+        facts.readinessOf(node).unmet().stream()
+            .filter(it -> PRECEDE_COPY.contains(it.kind()))
+            .findFirst()
+            .map(it -> new ReadinessFaults(facts).remedy(node, it))
+            .orElse(copy);
+    add(Code.REPLICA_NEEDS_COPY, node, "the replica %s " + describe(State.NEEDS_COPY), nextStep);
   }
 
   /** Only a running primary renews the copies, so an older one is normal without it. */

@@ -8,6 +8,7 @@ import heartbeat4j.protocol.model.status.StatusProblem.Code;
 import heartbeat4j.protocol.replication.model.LogPosition;
 import heartbeat4j.protocol.replication.model.ReplicationMessage.Report;
 import heartbeat4j.protocol.replication.model.ReplicationRecord;
+import heartbeat4j.protocol.replication.model.UnmetCondition;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -100,15 +101,30 @@ record StartObstacles(DatabaseFacts facts) {
         obstacles.stream()
             .map(it -> (obstacles.size() == 1 ? "it" : it.node()) + " " + it.predicate())
             .collect(Collectors.joining(" and "));
-    String reason = facts.describeCopies(record) + (obstacles.size() == 1 ? ", and " : ", but ");
+    String reason =
+        obstacles.size() == 1
+            ? facts.describeCopies(record) + ", and "
+            : (facts.namedNodes().stream().anyMatch(this::hasLostCommits)
+                    ? "the record names " + join(facts.namedNodes())
+                    : facts.describeCopies(record))
+                + ", but ";
     String details =
         facts.namedNodes().stream()
             .filter(it -> !facts.eligibilityOf(it).orElse(true))
-            .map(facts::detailOf)
+            .map(
+                it ->
+                    facts
+                        .obstacleOf(it)
+                        .map(unmet -> unmet.describe(it))
+                        .orElse(facts.detailOf(it)))
             .filter(it -> !it.isEmpty())
             .collect(Collectors.joining("; "));
     String remedies =
-        obstacles.stream().map(NodeObstacle::remedy).collect(Collectors.joining(", or "));
+        // A remedy that ends with a shell command must come last.
+        obstacles.stream()
+            .sorted(Comparator.comparing(it -> facts.obstacleOf(it.node()).isPresent()))
+            .map(NodeObstacle::remedy)
+            .collect(Collectors.joining(", or "));
     String wayOut =
         obstacles.stream().allMatch(NodeObstacle::mayLast) ? describeAcceptingLoss(record) : "";
     return Optional.of(
@@ -119,13 +135,23 @@ record StartObstacles(DatabaseFacts facts) {
     if (facts.stateOf(node) == State.OFFLINE) {
       return Optional.of(new NodeObstacle(node, "is dead", "start " + node, true));
     }
-    if (!facts.eligibilityOf(node).orElse(true)) {
+    Optional<UnmetCondition> unmet = facts.obstacleOf(node);
+    if (unmet.isPresent()) {
+      return Optional.of(
+          new NodeObstacle(node, "cannot become primary", unmet.get().remedy(), false));
+    }
+    if (hasLostCommits(node)) {
       String remedy = "repair the database on " + node;
       return Optional.of(new NodeObstacle(node, "cannot become primary", remedy, true));
     }
     return facts.context().standby().contains(node)
         ? Optional.of(new NodeObstacle(node, "is in standby", "run ha online " + node, false))
         : Optional.empty();
+  }
+
+  /** Whether a named node objects to its own data. */
+  private boolean hasLostCommits(NodeName node) {
+    return !facts.eligibilityOf(node).orElse(true) && facts.obstacleOf(node).isEmpty();
   }
 
   /** Suggests the node of the present history whose log ends last. */

@@ -9,7 +9,9 @@ import heartbeat4j.protocol.replication.model.ReplicaLag;
 import heartbeat4j.protocol.replication.model.ReplicationMessage;
 import heartbeat4j.protocol.replication.model.ReplicationRecord;
 import heartbeat4j.protocol.replication.model.ServerCondition;
+import heartbeat4j.protocol.replication.model.ServerReadiness;
 import heartbeat4j.protocol.replication.model.StoredCopy;
+import heartbeat4j.protocol.replication.model.UnmetCondition;
 import heartbeat4j.protocol.replication.model.Voters;
 import heartbeat4j.protocol.replication.wire.Words.MalformedException;
 import java.util.ArrayList;
@@ -17,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Converts replication messages to and from message fields, and a stored copy to and from lines of
@@ -28,6 +31,12 @@ public final class ReplicationCodec {
 
   /** The encoded length at which a report's detail is cut. */
   static final int DETAIL_LENGTH_MAX = 300;
+
+  /**
+   * Further unmet conditions, which are less severe, are left out, so that a report fits one
+   * packet.
+   */
+  private static final int UNMET_LENGTH_MAX = 2 * DETAIL_LENGTH_MAX;
 
   /** Keeps the names apart from those of the message's header. */
   private static final String MESSAGE_PREFIX = "r_";
@@ -187,6 +196,29 @@ public final class ReplicationCodec {
             .map(
                 it -> Words.of(it.node()) + " " + flag(it.streaming()) + " " + Words.of(it.bytes()))
             .collect(joining(" ")));
+    addReadiness(fields, report.readiness());
+  }
+
+  private static void addReadiness(Fields fields, ServerReadiness readiness) {
+    int length = 0;
+    for (int i = 0; i < readiness.unmet().size(); i++) {
+      UnmetCondition condition = readiness.unmet().get(i);
+      String cause = Words.escape(condition.cause(), DETAIL_LENGTH_MAX);
+      String remedy = Words.escape(condition.remedy(), DETAIL_LENGTH_MAX);
+      length += cause.length() + remedy.length();
+      if (length > UNMET_LENGTH_MAX) {
+        break;
+      }
+      fields.add("unmet" + i, condition.kind().name());
+      fields.add("cause" + i, cause);
+      fields.add("remedy" + i, remedy);
+    }
+
+    fields.add(
+        "checksums",
+        readiness.checksums().entrySet().stream()
+            .map(it -> it.getKey().name() + " " + Words.of(it.getValue()))
+            .collect(joining(" ")));
   }
 
   private static String flag(boolean value) {
@@ -207,22 +239,38 @@ public final class ReplicationCodec {
         fields.words("accepted").ballot(),
         lineage,
         floor,
-        conditionNamed(fields.text("condition")),
+        constantNamed(ServerCondition.values(), fields.text("condition"))
+            .orElse(ServerCondition.UNKNOWN),
         fields.text("detail"),
         fields.has("eligible")
             ? Optional.of(fields.words("eligible").number() != 0)
             : Optional.empty(),
         fields.words("secured").position(),
-        lags);
+        lags,
+        readReadiness(fields));
   }
 
-  /** A later release may report a condition that this one lacks. */
-  private static ServerCondition conditionNamed(String name) {
-    for (ServerCondition condition : ServerCondition.values()) {
-      if (condition.name().equals(name)) {
-        return condition;
-      }
+  private static ServerReadiness readReadiness(Fields fields) throws MalformedException {
+    List<UnmetCondition> unmet = new ArrayList<>();
+    for (int i = 0; i < ServerReadiness.UNMET_MAX && fields.has("unmet" + i); i++) {
+      UnmetCondition.Kind kind =
+          constantNamed(UnmetCondition.Kind.values(), fields.text("unmet" + i))
+              .orElse(UnmetCondition.Kind.OTHER);
+      unmet.add(new UnmetCondition(kind, fields.text("cause" + i), fields.text("remedy" + i)));
     }
-    return ServerCondition.UNKNOWN;
+    SortedMap<ServerReadiness.Aspect, Long> checksums = new TreeMap<>();
+    Words words = fields.words("checksums");
+    while (words.hasNext()) {
+      Optional<ServerReadiness.Aspect> aspect =
+          constantNamed(ServerReadiness.Aspect.values(), words.text());
+      long checksum = words.number();
+      aspect.ifPresent(it -> checksums.put(it, checksum));
+    }
+    return new ServerReadiness(unmet, checksums);
+  }
+
+  /** A later release may report a constant that this one lacks. */
+  private static <E extends Enum<E>> Optional<E> constantNamed(E[] constants, String name) {
+    return Stream.of(constants).filter(it -> it.name().equals(name)).findFirst();
   }
 }

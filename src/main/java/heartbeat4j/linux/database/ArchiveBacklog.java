@@ -1,0 +1,174 @@
+package heartbeat4j.linux.database;
+
+import heartbeat4j.linux.HelperProcess;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.replication.model.DatabaseState.Data;
+import heartbeat4j.protocol.replication.model.UnmetCondition;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The log that a former primary has not archived. No server would archive it: a replica recycles
+ * it, and the new primary takes it for archived. It is therefore copied to a directory next to the
+ * data, and passed to archive_command from there.
+ */
+record ArchiveBacklog(PostgresqlCluster cluster) {
+  private static final String READY = ".ready";
+
+  /** A backlog that has not shrunk for this long is a warning. */
+  private static final Duration OVERDUE = Duration.ofMinutes(5);
+
+  /** The exit code of timeout(1) for a command that it has ended. */
+  private static final int TIMED_OUT = 124;
+
+  /** A file that the archive refuses must not keep all later ones back. */
+  private static final int FAILURES_MAX = 3;
+
+  /**
+   * The directory has the layout of pg_wal, which some archivers examine. A file counts once its
+   * status file exists, and the server's own status changes only after that.
+   */
+  private static final String SAVE =
+      """
+      cd "$1"; umask 077; mkdir -p "$2/archive_status"
+      for status in archive_status/*.ready; do
+        file=$(basename "$status" .ready)
+        if [ -e "$file" ]; then
+          cp --reflink=auto "$file" "$2/"; sync "$2/$file" "$2"
+          touch "$2/$status"; sync "$2/archive_status" "$2/.."
+        fi
+        mv "$status" "archive_status/$file.done"
+      done
+      """;
+
+  /** How one pass over the backlog has ended. */
+  enum Pass {
+    ENDED,
+    TIMED_OUT
+  }
+
+  private Path directory() {
+    return cluster.sibling(".unarchived");
+  }
+
+  private Path statusDirectory() {
+    return directory().resolve("archive_status");
+  }
+
+  boolean exists() throws IOException {
+    return PathStamp.exists(directory());
+  }
+
+  /** Before a stopped primary becomes a replica. With "always", the other nodes archive it too. */
+  void save() throws IOException {
+    if (listReady(cluster.walDirectory().resolve("archive_status")).isEmpty()
+        || !setting("archive_mode").equals("on")) {
+      return;
+    }
+    List<String> command =
+        List.of("sh", "-ec", SAVE, "sh", cluster.walDirectory().toString(), directory().toString());
+    ProgramErrors.outputOf(
+        "saving the unarchived log", cluster.asOwner(command).run(DataRewind.UNLIMITED));
+  }
+
+  /** Archives the files in order, and removes the directory once it is empty. */
+  Pass archive(Duration limitPerFile) throws IOException {
+    String template = setting("archive_command");
+    int failures = 0;
+    for (String file : listReady(statusDirectory())) {
+      int exitCode = template.isBlank() ? 1 : run(template, file, limitPerFile);
+      if (exitCode == TIMED_OUT) {
+        return Pass.TIMED_OUT;
+      } else if (exitCode == 0) {
+        runAsOwner(
+            "rm",
+            "-f",
+            statusDirectory().resolve(file + READY).toString(),
+            directory().resolve(file).toString());
+      } else if (++failures == FAILURES_MAX) {
+        break;
+      }
+    }
+    // The data stays a primary's until save() has ended, which may be filling the directory.
+    if (cluster.data() != Data.PRIMARY || Postmaster.find(cluster).isPresent()) {
+      runAsOwner("rmdir", statusDirectory().toString(), directory().toString());
+    }
+    return Pass.ENDED;
+  }
+
+  /** As the server does: in the data directory, and with the output in its log. */
+  private int run(String template, String file, Duration limit) throws IOException {
+    Map<String, String> values =
+        Map.of("%p", directory().resolve(file).toString(), "%f", file, "%%", "%");
+    String command =
+        Pattern.compile("%[pf%]")
+            .matcher(template)
+            .replaceAll(it -> Matcher.quoteReplacement(values.get(it.group())));
+    String script =
+        """
+        cd "$1"; export HOME=$(getent passwd "$(id -u)" | cut -d: -f6) PATH=/usr/local/bin:$PATH
+        [ ! -w "$2" ] || exec >>"$2" 2>&1
+        umask 077; exec timeout -k 5 "$3" sh -c "$4"
+        """;
+    List<String> words =
+        List.of(
+            "sh",
+            "-c",
+            script,
+            "sh",
+            cluster.dataDirectory().toString(),
+            cluster.instance().logFile().toString(),
+            Long.toString(limit.toSeconds()),
+            command);
+    return cluster.asOwner(words).withoutOutput().run(limit.plus(limit)).exitCode();
+  }
+
+  private void runAsOwner(String... command) throws IOException {
+    HelperProcess.Result _ = cluster.asOwner(List.of(command)).run(OVERDUE);
+  }
+
+  Optional<UnmetCondition> findOverdue(NodeName self) throws IOException {
+    // A restart of the daemon must not hide an old backlog, so the time is that of the directory.
+    long changedAt = statusDirectory().toFile().lastModified();
+    if (changedAt == 0 || System.currentTimeMillis() - changedAt < OVERDUE.toMillis()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new UnmetCondition(
+            UnmetCondition.Kind.ARCHIVE_BACKLOG,
+            "archive_command has not accepted %d files; see the server's log"
+                .formatted(listReady(statusDirectory()).size()),
+            "repair archive_command on %s, or archive the files in %s and delete it"
+                .formatted(self, directory())));
+  }
+
+  private String setting(String name) throws IOException {
+    HelperProcess.Result result = cluster.showSetting(name);
+    if (!result.succeeded()) {
+      throw new IOException(ProgramErrors.describeSettingError(result));
+    }
+    return result.text().strip();
+  }
+
+  private static List<String> listReady(Path statusDirectory) throws IOException {
+    try (Stream<Path> files = Files.list(statusDirectory)) {
+      return files
+          .map(it -> String.valueOf(it.getFileName()))
+          .filter(it -> it.endsWith(READY))
+          .map(it -> it.substring(0, it.length() - READY.length()))
+          .sorted()
+          .toList();
+    } catch (NoSuchFileException _) {
+      return List.of();
+    }
+  }
+}

@@ -1,0 +1,161 @@
+package heartbeat4j.linux.database;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import heartbeat4j.linux.HelperProcess;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.replication.model.LogPosition;
+import heartbeat4j.protocol.replication.model.ServerReadiness;
+import heartbeat4j.protocol.replication.model.UnmetCondition;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Opens each database, and tests whether this host has the libraries, extensions, locales and
+ * dictionaries that its catalog names. It loads no library, and keeps no session open.
+ */
+final class CatalogCheck {
+  /** Between two periodic scans lies this multiple of a scan's duration, at least. */
+  private static final int PAUSE_FACTOR = 25;
+
+  /** An idle replica's catalogs do not change, but a file may vanish unnoticed. */
+  private static final Duration AGE_MAX = Duration.ofHours(1);
+
+  private static final Duration TIMEOUT = Duration.ofMinutes(10);
+  private static final String OPENING = "opening";
+  private static final String MISSING = "missing";
+
+  /** Prints what is missing; a collation or dictionary that does not work causes an error. */
+  private static final String SCRIPT =
+      """
+      SELECT DISTINCT 'missing', 'the library ' || probin FROM
+        (SELECT DISTINCT probin FROM pg_proc WHERE prolang = 13 AND oid >= 16384) libraries,
+        replace(probin, '$libdir', :'libdir') file
+      WHERE file LIKE '/%' AND pg_stat_file(file || '.so', true) IS NULL
+        AND pg_stat_file(file, true) IS NULL
+      UNION ALL SELECT 'missing', 'the extension ' || extname FROM pg_extension
+      WHERE current_setting('server_version_num')::int < 180000
+        AND pg_stat_file(:'sharedir' || '/extension/' || extname || '.control', true) IS NULL;
+      SELECT format('SELECT ''a'' < ''b'' COLLATE %s', refobjid::regcollation) FROM pg_depend
+      WHERE refclassid = 'pg_collation'::regclass
+      UNION SELECT format('SELECT ts_lexize(%s, ''a'') IS NULL', oid) FROM pg_ts_dict
+      WHERE oid >= 16384 AND dicttemplate < 16384 \\gexec
+      """;
+
+  private static final String DIRECTORIES =
+      """
+      SELECT max(setting) FILTER (WHERE name = 'PKGLIBDIR') AS libdir,
+        max(setting) FILTER (WHERE name = 'SHAREDIR') AS sharedir FROM pg_config \\gset
+      """;
+
+  private Optional<Scan> last = Optional.empty();
+
+  private record Scan(
+      List<String> databases,
+      LogPosition position,
+      long endedAt,
+      long nanos,
+      List<String> causes) {}
+
+  /** Makes the next evaluation scan the databases. */
+  void invalidate() {
+    last = Optional.empty();
+  }
+
+  /**
+   * Returns the results of the last scan, after a new one if that is due.
+   *
+   * @param databases their names, as hexadecimal bytes
+   * @param position the catalogs may have changed if this has
+   */
+  List<UnmetCondition> evaluate(
+      PostgresqlCluster cluster,
+      Postmaster postmaster,
+      List<String> databases,
+      LogPosition position,
+      NodeName self)
+      throws IOException {
+    if (last.filter(it -> !isOutdated(it, databases, position)).isEmpty()) {
+      long start = System.nanoTime();
+      List<String> causes = scan(cluster, postmaster, databases);
+      if (!causes.isEmpty()) {
+        // A database may have been dropped or locked meanwhile, so only a repeated failure counts.
+        causes.retainAll(scan(cluster, postmaster, listDatabases(cluster, postmaster)));
+      }
+      long end = System.nanoTime();
+      last = Optional.of(new Scan(databases, position, end, end - start, causes));
+    }
+    // A running server does not find a new locale.
+    String remedy =
+        "install what is missing, then "
+            + HostChecks.runOn(self, cluster.instance().command("restart"));
+    return last.get().causes.stream()
+        .map(it -> new UnmetCondition(UnmetCondition.Kind.DATABASE_UNUSABLE, it, remedy))
+        .toList();
+  }
+
+  private static boolean isOutdated(Scan scan, List<String> databases, LogPosition position) {
+    long age = System.nanoTime() - scan.endedAt;
+    boolean mayDiffer =
+        !scan.position.equals(position)
+            || !scan.databases.equals(databases)
+            || !scan.causes.isEmpty();
+    return age >= AGE_MAX.toNanos() || (mayDiffer && age >= PAUSE_FACTOR * scan.nanos);
+  }
+
+  private static List<String> listDatabases(PostgresqlCluster cluster, Postmaster postmaster)
+      throws IOException {
+    return PsqlSession.runOnce(
+            cluster, ConnectionStrings.local(postmaster), SessionCheck.DATABASES_QUERY, TIMEOUT)
+        .stream()
+        .map(List::getLast)
+        .toList();
+  }
+
+  /** One psql process visits all databases. It exits at an error, and the next one continues. */
+  private static List<String> scan(
+      PostgresqlCluster cluster, Postmaster postmaster, List<String> databases) throws IOException {
+    List<String> causes = new ArrayList<>();
+    List<String> remaining = databases;
+    while (!remaining.isEmpty() && causes.size() < ServerReadiness.UNMET_MAX) {
+      HelperProcess.Result result =
+          PsqlSession.runScript(
+              cluster, ConnectionStrings.local(postmaster), scriptFor(remaining), TIMEOUT);
+      int current = 0;
+      for (List<String> row : PsqlSession.rowsOf(result.text())) {
+        if (row.getFirst().equals(OPENING)) {
+          current = Integer.parseInt(row.getLast());
+        } else if (row.getFirst().equals(MISSING)) {
+          causes.add("%s needs %s".formatted(describe(remaining.get(current)), row.getLast()));
+        }
+      }
+      if (result.succeeded()) {
+        break;
+      }
+      causes.add(
+          describe(remaining.get(current)) + ": " + ProgramErrors.describeWithDetail(result));
+      remaining = remaining.subList(current + 1, remaining.size());
+    }
+    return causes;
+  }
+
+  private static String scriptFor(List<String> databases) {
+    StringBuilder script = new StringBuilder(DIRECTORIES);
+    for (int i = 0; i < databases.size(); i++) {
+      // A URI can name any database without quoting.
+      String uri = "postgresql:///" + databases.get(i).replaceAll("..", "%$0");
+      script.append(
+          "\\echo '%s\\t%d'\n\\connect -reuse-previous=on %s\n".formatted(OPENING, i, uri));
+      script.append(SCRIPT);
+    }
+    return script.toString();
+  }
+
+  private static String describe(String database) {
+    return "database " + new String(HexFormat.of().parseHex(database), UTF_8);
+  }
+}

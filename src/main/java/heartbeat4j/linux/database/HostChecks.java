@@ -1,0 +1,138 @@
+package heartbeat4j.linux.database;
+
+import heartbeat4j.linux.DurableFile;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.status.StatusProblem;
+import heartbeat4j.protocol.replication.model.DatabaseState.Data;
+import heartbeat4j.protocol.replication.model.UnmetCondition;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The checks of a node that need no session, because they concern its files and programs. */
+record HostChecks(PostgresqlCluster cluster, NodeName self) {
+  /** A promotion creates one segment of the log, and the first commits may need the next. */
+  private static final long LOG_BYTES_MIN = 32 << 20;
+
+  private static final long CONFIG_BYTES_MIN = 64 << 10;
+
+  /** Installing or removing a package or a locale changes one of these. */
+  private static final List<Path> SOFTWARE =
+      Stream.of("/var/lib/dpkg/status", "/usr/lib/locale", "/usr/lib/locale/locale-archive")
+          .map(Path::of)
+          .toList();
+
+  /** The condition of a node whose PostgreSQL or cluster is missing. */
+  static UnmetCondition describeAbsence(PostgresqlInstance instance, NodeName self) {
+    String command =
+        instance.isInstalled()
+            ? "pg_createcluster %d %s".formatted(instance.version(), instance.name())
+            : "apt install postgresql-" + instance.version();
+    return new UnmetCondition(UnmetCondition.Kind.NOT_INSTALLED, "", runOn(self, command));
+  }
+
+  /** The end of a remedy. */
+  static String runOn(NodeName node, String command) {
+    return "on " + node + StatusProblem.RUN + command;
+  }
+
+  static UnmetCondition notSetUp(PostgresqlInstance instance, String cause) {
+    return new UnmetCondition(
+        UnmetCondition.Kind.NOT_SET_UP, cause, "run ha replica init postgresql::" + instance);
+  }
+
+  /** Cheap enough for each inspection. */
+  List<UnmetCondition> findUnmet(Optional<Postmaster> postmaster) throws IOException {
+    PostgresqlInstance instance = cluster.instance();
+    List<UnmetCondition> unmet = new ArrayList<>();
+    if (!PathStamp.exists(instance.passwordFile())) {
+      unmet.add(notSetUp(instance, instance.passwordFile() + " is missing"));
+    }
+    boolean replaced = postmaster.isPresent() && postmaster.get().process().runsDeletedProgram();
+    if (replaced) {
+      unmet.add(
+          new UnmetCondition(
+              UnmetCondition.Kind.PROGRAM_REPLACED,
+              "its libraries may no longer load",
+              runOn(self, instance.command("restart"))));
+    }
+    if ((replaced || postmaster.isEmpty()) && ServerPackage.isChanging(instance)) {
+      unmet.add(
+          new UnmetCondition(
+              replaced
+                  ? UnmetCondition.Kind.RESTART_WOULD_FAIL
+                  : UnmetCondition.Kind.PACKAGE_CHANGING,
+              ServerPackage.describeChange(instance),
+              "wait until dpkg has finished on " + self));
+    }
+    File log = cluster.walDirectory().toFile();
+    if (log.getUsableSpace() < LOG_BYTES_MIN && log.getTotalSpace() > 0) {
+      unmet.add(
+          new UnmetCondition(
+              UnmetCondition.Kind.DISK_FULL,
+              "",
+              "free space on the disk of %s on %s, but delete nothing in that directory"
+                  .formatted(log, self)));
+    }
+    new ArchiveBacklog(cluster).findOverdue(self).ifPresent(unmet::add);
+    return unmet;
+  }
+
+  /** A hint for when {@link #trySettings} is due; root may still be able to write. */
+  boolean looksWritable() {
+    Path directory = new ManagedSettings(cluster).directory();
+    return Files.isWritable(directory) && directory.toFile().getUsableSpace() >= CONFIG_BYTES_MIN;
+  }
+
+  /** The configuration and the installed software. The checks themselves write to conf.d. */
+  List<PathStamp> watchedFiles() throws IOException {
+    Path managed = new ManagedSettings(cluster).directory();
+    PostgresqlInstance instance = cluster.instance();
+    List<PathStamp> stamps = new ArrayList<>(cluster.config().stamps());
+    stamps.removeIf(it -> it.path().equals(managed));
+    List<Path> files = new ArrayList<>(SOFTWARE);
+    files.add(instance.programDirectory().resolveSibling("lib"));
+    files.add(instance.passwordFile());
+    Stream.of("hba_file", "ident_file")
+        .flatMap(it -> cluster.config().value(it).stream())
+        .map(Path::of)
+        .forEach(files::add);
+    for (Path file : files) {
+      stamps.add(PathStamp.of(file));
+    }
+    return stamps;
+  }
+
+  /** Tries what a promotion or a change of the synchronous replica will do to the settings. */
+  Optional<UnmetCondition> trySettings(Data data) {
+    ManagedSettings settings = new ManagedSettings(cluster);
+    try {
+      settings.tryWriting();
+    } catch (FileSystemException e) {
+      return Optional.of(unwritable(settings, DurableFile.describeCause(e)));
+    } catch (IOException e) {
+      return Optional.of(unwritable(settings, e.getMessage()));
+    }
+    return settings
+        .findConflict(data == Data.REPLICA)
+        .map(
+            it ->
+                new UnmetCondition(
+                    UnmetCondition.Kind.SETTINGS_NOT_APPLICABLE,
+                    it,
+                    "correct that file on " + self));
+  }
+
+  private UnmetCondition unwritable(ManagedSettings settings, String cause) {
+    return new UnmetCondition(
+        UnmetCondition.Kind.SETTINGS_NOT_APPLICABLE,
+        "cannot write to %s: %s".formatted(settings.directory(), cause),
+        "free space for %s on %s, or make it writable".formatted(settings.directory(), self));
+  }
+}

@@ -1,0 +1,168 @@
+package heartbeat4j.linux.database;
+
+import heartbeat4j.linux.threads.Threads;
+import heartbeat4j.protocol.replication.model.DatabaseState;
+import heartbeat4j.protocol.replication.model.DatabaseState.Activity;
+import heartbeat4j.protocol.replication.model.DatabaseState.Data;
+import heartbeat4j.protocol.replication.model.LogPosition;
+import heartbeat4j.protocol.replication.model.ServerReadiness;
+import heartbeat4j.protocol.replication.model.UnmetCondition;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Determines this node's {@link ServerReadiness} for each inspection. Checks that need only a few
+ * system calls run at once. Those that start a process run in the background, and never delay an
+ * inspection: after a change of the configuration, a reload or a start, and otherwise rarely.
+ */
+final class ReadinessChecks {
+  private static final Duration INTERVAL = Duration.ofSeconds(30);
+  private static final Duration INTERVAL_AFTER_FAILURE = Duration.ofSeconds(5);
+
+  /**
+   * A change is checked once it has lasted this long, so that no check competes with a promotion.
+   */
+  private static final Duration SETTLING_TIME = Duration.ofMillis(500);
+
+  private final CatalogCheck catalogs = new CatalogCheck();
+  private final ReplayCheck replay = new ReplayCheck();
+
+  /** What the last inspection has seen, and since when. */
+  private Optional<Inputs> seen = Optional.empty();
+
+  private long seenSince;
+  private Optional<Thread> worker = Optional.empty();
+  private volatile Optional<Result> latest = Optional.empty();
+
+  /**
+   * Everything whose change makes the background checks run again.
+   *
+   * @param server absent unless it accepts connections
+   * @param loadTime of the last reload; empty without a session
+   */
+  private record Inputs(
+      Optional<Postmaster> server,
+      Activity activity,
+      Data data,
+      String loadTime,
+      boolean looksWritable,
+      List<PathStamp> files) {}
+
+  private record Result(Inputs inputs, long endedAt, ServerReadiness readiness) {}
+
+  /** The session is that of the inspection, and may be used for further queries. */
+  ServerReadiness evaluate(
+      PostgresqlCluster cluster,
+      Optional<Postmaster> postmaster,
+      DatabaseState state,
+      ServerMonitor session,
+      DatabaseDriver.Cluster members)
+      throws IOException {
+    HostChecks host = new HostChecks(cluster, members.self());
+    boolean answers =
+        state.activity() == Activity.READY || state.activity() == Activity.INACCESSIBLE;
+    Inputs inputs =
+        new Inputs(
+            postmaster.filter(_ -> answers),
+            state.activity(),
+            state.data(),
+            session.loadTime(),
+            host.looksWritable(),
+            host.watchedFiles());
+    startIfDue(inputs, cluster, state.secured(), members);
+
+    List<UnmetCondition> unmet = new ArrayList<>(host.findUnmet(postmaster));
+    replay.evaluate(state, session, members.self()).ifPresent(unmet::add);
+    // The results for a server that has ended say nothing about its successor.
+    Optional<Result> result = latest.filter(it -> it.inputs.server.equals(inputs.server));
+    if (result.isEmpty() && answers) {
+      unmet.add(new UnmetCondition(UnmetCondition.Kind.NOT_CHECKED, "", "wait a few seconds"));
+    }
+    result.ifPresent(it -> unmet.addAll(it.readiness.unmet()));
+    return new ServerReadiness(
+        unmet, result.map(Result::readiness).orElse(ServerReadiness.NONE).checksums());
+  }
+
+  private void startIfDue(
+      Inputs inputs,
+      PostgresqlCluster cluster,
+      LogPosition position,
+      DatabaseDriver.Cluster members) {
+    long now = System.nanoTime();
+    if (!seen.equals(Optional.of(inputs))) {
+      seen = Optional.of(inputs);
+      seenSince = now;
+    }
+    if (worker.filter(it -> !Threads.hasEnded(it)).isEmpty() && isDue(inputs, now)) {
+      // During a shortage of threads, the next inspection tries again.
+      worker = Threads.tryStart("database checks", () -> run(inputs, cluster, position, members));
+    }
+  }
+
+  private boolean isDue(Inputs inputs, long now) {
+    Optional<Result> last = latest;
+    if (last.filter(it -> it.inputs.server.equals(inputs.server)).isEmpty()) {
+      return true;
+    }
+    boolean changed =
+        !last.get().inputs.equals(inputs) && now - seenSince >= SETTLING_TIME.toNanos();
+    boolean failing =
+        last.get().readiness.has(UnmetCondition.Kind.NO_SESSION)
+            || last.get().readiness.has(UnmetCondition.Kind.SETTINGS_NOT_APPLICABLE);
+    return changed
+        || now - last.get().endedAt >= (failing ? INTERVAL_AFTER_FAILURE : INTERVAL).toNanos();
+  }
+
+  private void run(
+      Inputs inputs,
+      PostgresqlCluster cluster,
+      LogPosition position,
+      DatabaseDriver.Cluster members) {
+    List<UnmetCondition> unmet = new ArrayList<>();
+    SortedMap<ServerReadiness.Aspect, Long> checksums = new TreeMap<>();
+    Optional<Result> last = latest;
+    try {
+      new HostChecks(cluster, members.self()).trySettings(inputs.data).ifPresent(unmet::add);
+      if (inputs.server.isPresent()) {
+        SessionCheck.Findings findings =
+            new SessionCheck(cluster, inputs.server.get(), members).run();
+        unmet.addAll(findings.unmet());
+        checksums.putAll(findings.checksums());
+        if (last.filter(it -> it.inputs.equals(inputs)).isEmpty()) {
+          catalogs.invalidate();
+        }
+        // Only a replica must look out for new objects: the primary has needed them to create them.
+        unmet.addAll(
+            catalogs.evaluate(
+                cluster,
+                inputs.server.get(),
+                findings.databases(),
+                inputs.data == Data.REPLICA ? position : LogPosition.NONE,
+                members.self()));
+      }
+      // A server that is shutting down refuses sessions too.
+      if (inputs.server.isEmpty() || inputs.server.equals(Postmaster.find(cluster))) {
+        latest =
+            Optional.of(
+                new Result(inputs, System.nanoTime(), new ServerReadiness(unmet, checksums)));
+      }
+    } catch (IOException | UncheckedIOException e) {
+      // The check's own means have failed, which says nothing about the server.
+      UnmetCondition unknown =
+          new UnmetCondition(
+              UnmetCondition.Kind.NOT_CHECKED,
+              String.valueOf(e.getMessage()),
+              "if it lasts, check the load and the disks of " + members.self());
+      latest =
+          Optional.of(
+              new Result(
+                  inputs, System.nanoTime(), new ServerReadiness(List.of(unknown), checksums)));
+    }
+  }
+}

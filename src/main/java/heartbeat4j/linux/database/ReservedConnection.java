@@ -1,0 +1,62 @@
+package heartbeat4j.linux.database;
+
+import heartbeat4j.protocol.replication.model.DatabaseState;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * Keeps one of a primary's ordinary connections for pg_rewind while a data node is away. Clients
+ * often take all others after a failover, and pg_rewind cannot use a replication connection.
+ */
+final class ReservedConnection implements AutoCloseable {
+  private static final String NAME = "'heartbeat (reserved)'";
+  private static final String SESSIONS = " FROM pg_stat_activity WHERE application_name = " + NAME;
+
+  /** Run on the primary just before the rewind; a role may end its own sessions. */
+  static final String RELEASE =
+      "SELECT pg_terminate_backend(pid)" + SESSIONS + " AND usename = current_user";
+
+  /** How often a session that has ended is replaced. */
+  private static final Duration INTERVAL = Duration.ofSeconds(5);
+
+  private final ServerMonitor monitor;
+  private volatile Optional<PsqlSession> session = Optional.empty();
+  private long testedAt = System.nanoTime() - INTERVAL.toNanos();
+
+  ReservedConnection(ServerMonitor monitor) {
+    this.monitor = monitor;
+  }
+
+  void update(PostgresqlCluster cluster, DatabaseState state, DatabaseDriver.Cluster members) {
+    long replicas =
+        state
+            .primary()
+            .map(it -> it.sessions().stream().filter(DatabaseState.Session::streaming).count())
+            .orElse(0L);
+    if (state.primary().isEmpty() || replicas >= members.dataNodes().size() - 1) {
+      close();
+    } else if (System.nanoTime() - testedAt >= INTERVAL.toNanos()) {
+      testedAt = System.nanoTime();
+      try {
+        if (session.isEmpty() || monitor.queryRow("SELECT pid" + SESSIONS + ";").isEmpty()) {
+          close();
+          String target =
+              ConnectionStrings.source(cluster.instance(), state.address())
+                  + " options='-c idle_session_timeout=0' application_name="
+                  + NAME;
+          session = Optional.of(PsqlSession.open(cluster, target, ""));
+        }
+      } catch (IOException _) {
+        // A rewind works without it, unless the clients have all connections.
+      }
+    }
+  }
+
+  @Override
+  public void close() {
+    Optional<PsqlSession> closing = session;
+    session = Optional.empty();
+    closing.ifPresent(PsqlSession::close);
+  }
+}

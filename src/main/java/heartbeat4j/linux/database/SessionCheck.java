@@ -1,0 +1,164 @@
+package heartbeat4j.linux.database;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import heartbeat4j.linux.HelperProcess;
+import heartbeat4j.protocol.replication.model.ServerReadiness;
+import heartbeat4j.protocol.replication.model.UnmetCondition;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.bouncycastle.crypto.digests.SHA256Digest;
+import org.bouncycastle.crypto.macs.HMac;
+import org.bouncycastle.crypto.params.KeyParameter;
+
+/** Opens a new session, and lets the server examine its own configuration. */
+record SessionCheck(
+    PostgresqlCluster cluster, Postmaster postmaster, DatabaseDriver.Cluster members) {
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
+
+  /**
+   * The first error in the files, and whether a reload would still apply the other settings. A
+   * setting that merely needs a restart counts as an error here too.
+   */
+  static final String SETTINGS_QUERY =
+      """
+      WITH settings AS (SELECT * FROM pg_file_settings)
+      SELECT 'setting', EXISTS (SELECT FROM settings WHERE applied),
+        concat_ws(' line ', sourcefile, sourceline) || ': ' || concat_ws(': ', name, error)
+      FROM settings WHERE error IS NOT NULL ORDER BY sourcefile IS NULL, seqno LIMIT 1;
+      """;
+
+  /** The limit -2 marks a database whose removal was interrupted. */
+  static final String DATABASES_QUERY =
+      """
+      SELECT 'database', encode(textsend(datname), 'hex') FROM pg_database
+      WHERE datallowconn AND datconnlimit <> -2 ORDER BY oid;
+      """;
+
+  /** Each row begins with its kind, or with the name of a {@link ServerReadiness.Aspect}. */
+  private static final String QUERY =
+      SETTINGS_QUERY
+          + """
+          SELECT 'rule', coalesce(to_jsonb(r) ->> 'file_name', current_setting('hba_file'))
+            || ' line ' || line_number || coalesce(': ' || error, '')
+          FROM pg_hba_file_rules r WHERE type IS NULL LIMIT 1;
+          SELECT 'admitted', host(own) FROM (SELECT NULLIF('%s', '')::inet AS own) node
+          WHERE own IS NOT NULL AND NOT EXISTS (SELECT FROM pg_hba_file_rules
+            WHERE type <> 'local' AND 'replication' = ANY (database) AND auth_method <> 'reject'
+              AND CASE WHEN netmask IS NULL THEN true WHEN family(netmask::inet) = family(own)
+                THEN address::inet & netmask::inet = own & netmask::inet END);
+          SELECT 'ACCESS_RULES', type, database, user_name, address, netmask, auth_method, options
+          FROM pg_hba_file_rules WHERE type IS NOT NULL;
+          SELECT 'ACCESS_RULES', map_name, sys_name, pg_username FROM pg_ident_file_mappings;
+          SELECT 'LISTENER', current_setting('port'), current_setting('ssl'),
+            current_setting('listen_addresses') ~ '(^|,)\\s*(\\*|0\\.0\\.0\\.0|::)\\s*(,|$)';
+          SELECT 'COLLATIONS', oid, pg_database_collation_actual_version(oid) FROM pg_database
+          WHERE datcollversion <> pg_database_collation_actual_version(oid) ORDER BY oid;
+          """
+          + DATABASES_QUERY;
+
+  /**
+   * What the session has shown.
+   *
+   * @param databases the names of those that accept connections, as hexadecimal bytes
+   */
+  record Findings(
+      List<UnmetCondition> unmet,
+      SortedMap<ServerReadiness.Aspect, Long> checksums,
+      List<String> databases) {}
+
+  Findings run() throws IOException {
+    String address = members.host().orElse("").replaceFirst("%.*", "");
+    HelperProcess.Result result =
+        PsqlSession.attempt(
+            cluster, ConnectionStrings.local(postmaster), QUERY.formatted(address), TIMEOUT);
+    if (!result.succeeded()) {
+      String remedy =
+          "let postgres log in without a password (local all postgres peer), then "
+              + runHere("reload");
+      return new Findings(
+          List.of(
+              new UnmetCondition(
+                  UnmetCondition.Kind.NO_SESSION, ProgramErrors.describe("psql", result), remedy)),
+          new TreeMap<>(),
+          List.of());
+    }
+    List<List<String>> rows = PsqlSession.rowsOf(result.output());
+    List<UnmetCondition> unmet = new ArrayList<>();
+    for (List<String> row : select(rows, "setting")) {
+      examineSetting(row).ifPresent(unmet::add);
+    }
+    for (List<String> row : select(rows, "rule")) {
+      unmet.add(
+          new UnmetCondition(
+              UnmetCondition.Kind.RESTART_WOULD_FAIL,
+              row.get(1),
+              "correct pg_hba.conf, then " + runHere("reload")));
+    }
+    for (List<String> row : select(rows, "admitted")) {
+      unmet.add(
+          HostChecks.notSetUp(
+              cluster.instance(), "pg_hba.conf does not admit its address " + row.get(1)));
+    }
+    return new Findings(
+        unmet,
+        computeChecksums(rows),
+        select(rows, "database").stream().map(List::getLast).toList());
+  }
+
+  /** The error in a row of {@link #SETTINGS_QUERY}, if it makes the server ignore every reload. */
+  static Optional<String> findFatalError(List<String> row) {
+    return Optional.of(row.get(2)).filter(_ -> row.get(1).equals("f"));
+  }
+
+  private Optional<UnmetCondition> examineSetting(List<String> row) throws IOException {
+    String remedy = "correct that setting, then " + runHere("reload");
+    Optional<String> fatal = findFatalError(row);
+    if (fatal.isPresent()) {
+      return Optional.of(
+          new UnmetCondition(UnmetCondition.Kind.RELOAD_IGNORED, fatal.get(), remedy));
+    }
+    HelperProcess.Result start = cluster.showSetting("port");
+    return start.succeeded()
+        ? Optional.empty()
+        : Optional.of(
+            new UnmetCondition(
+                UnmetCondition.Kind.RESTART_WOULD_FAIL,
+                ProgramErrors.describeSettingError(start),
+                remedy));
+  }
+
+  private String runHere(String action) {
+    return HostChecks.runOn(members.self(), cluster.instance().command(action));
+  }
+
+  private static List<List<String>> select(List<List<String>> rows, String kind) {
+    return rows.stream().filter(it -> it.size() > 1 && it.getFirst().equals(kind)).toList();
+  }
+
+  /** The rules can hold a password, and reports are not encrypted, so the checksums have a key. */
+  private SortedMap<ServerReadiness.Aspect, Long> computeChecksums(List<List<String>> rows)
+      throws IOException {
+    SortedMap<ServerReadiness.Aspect, Long> checksums = new TreeMap<>();
+    Optional<String> password = PostgresqlCluster.read(cluster.instance().passwordFile());
+    if (password.isEmpty()) {
+      return checksums;
+    }
+    HMac mac = new HMac(new SHA256Digest());
+    mac.init(new KeyParameter(password.get().strip().getBytes(ISO_8859_1)));
+    for (ServerReadiness.Aspect aspect : ServerReadiness.Aspect.values()) {
+      byte[] text = select(rows, aspect.name()).toString().getBytes(ISO_8859_1);
+      byte[] checksum = new byte[mac.getMacSize()];
+      mac.update(text, 0, text.length);
+      mac.doFinal(checksum, 0);
+      checksums.put(aspect, ByteBuffer.wrap(checksum).getLong());
+    }
+    return checksums;
+  }
+}

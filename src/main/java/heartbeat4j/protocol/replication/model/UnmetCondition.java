@@ -1,0 +1,65 @@
+package heartbeat4j.protocol.replication.model;
+
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.status.StatusProblem;
+
+/**
+ * Something that a takeover or its clients need, and that a data node lacks.
+ *
+ * @param cause a clause, which can quote a program
+ * @param remedy the operator's next step, without a program's output; a shell command is at its
+ *     end, after {@link StatusProblem#RUN}
+ */
+public record UnmetCondition(Kind kind, String cause, String remedy) {
+  /** What an unmet condition prevents, from the least to the most. Each is also a warning. */
+  public enum Impact {
+    NOTHING,
+    /** The node still takes over if the primary fails. */
+    PLANNED_MOVE,
+    PROMOTION,
+    /** The server can neither be started nor promoted. */
+    START
+  }
+
+  /** The names are sent to the other members: add, but never rename. */
+  public enum Kind {
+    NOT_CHECKED(Impact.NOTHING, "%s has not finished the checks of its server"),
+    NOT_INSTALLED(Impact.NOTHING, "%s has no server for it"),
+    NOT_SET_UP(Impact.NOTHING, "%s has not been set up for replication"),
+    ARCHIVE_BACKLOG(Impact.NOTHING, "%s has log that is missing from the archive"),
+    /** A kind that a later release has added. */
+    OTHER(Impact.NOTHING, "%s fails a check of its server"),
+    PROGRAM_REPLACED(Impact.PLANNED_MOVE, "%s runs a server program that has been replaced"),
+    RESTART_WOULD_FAIL(Impact.PLANNED_MOVE, "the server on %s could not be restarted"),
+    NO_SESSION(Impact.PLANNED_MOVE, "the server on %s refuses the cluster's sessions"),
+    REPLAY_BEHIND(Impact.PLANNED_MOVE, "the replay on %s does not keep up"),
+    REPLAY_STALLED(Impact.PLANNED_MOVE, "the replay on %s is held up"),
+    DISK_FULL(Impact.PLANNED_MOVE, "the disk for the log on %s is almost full"),
+    DATABASE_UNUSABLE(Impact.PLANNED_MOVE, "a database does not work on %s"),
+    SETTINGS_NOT_APPLICABLE(Impact.PROMOTION, "the cluster cannot change the settings on %s"),
+    RELOAD_IGNORED(Impact.START, "the server on %s ignores every reload"),
+    PACKAGE_CHANGING(Impact.START, "the server on %s waits for its package");
+
+    private final Impact impact;
+    private final String summary;
+
+    Kind(Impact impact, String summary) {
+      this.impact = impact;
+      this.summary = summary;
+    }
+
+    public boolean prevents(Impact action) {
+      return impact.compareTo(action) >= 0;
+    }
+
+    /** A clause that may be served without authentication. */
+    public String summaryFor(NodeName node) {
+      return summary.replace("%s", node.text());
+    }
+  }
+
+  /** The summary with the cause, as a clause. */
+  public String describe(NodeName node) {
+    return cause.isEmpty() ? kind.summaryFor(node) : kind.summaryFor(node) + " (" + cause + ")";
+  }
+}
