@@ -115,6 +115,8 @@ class ProtocolModelTest {
   @CsvSource({
     "register.pml, BALLOTS=3, 423884",
     "voters.pml, SETS=3, 246903",
+    "epochs.pml, BEFORE=1 AFTER=2, 31879",
+    "epochs.pml, BEFORE=0 AFTER=1 AGAIN=2, 63206",
     "replication.pml, N=2 COMMITS=2 PROMOTIONS=2, 33366",
     "replication.pml, N=3 COMMITS=1 PROMOTIONS=2, 428828"
   })
@@ -129,6 +131,8 @@ class ProtocolModelTest {
   @CsvSource({
     "register.pml, BALLOTS=4 WIPE, 11859372",
     "voters.pml, SETS=4, 629659",
+    "epochs.pml, BEFORE=1 AFTER=3, 879713",
+    "epochs.pml, BEFORE=0 AFTER=2 AGAIN=2, 1813234",
     "replication.pml, N=2 COMMITS=4 PROMOTIONS=4, 3463452",
     "replication.pml, N=3 COMMITS=2 PROMOTIONS=2, 2493416"
   })
@@ -148,6 +152,8 @@ class ProtocolModelTest {
     "register.pml, BALLOTS=2, C5_ROUND_2, forked",
     "voters.pml, SETS=3, C6_ONE_CHANGE, forked",
     "voters.pml, SETS=2, C7_CHOSEN, forked",
+    "epochs.pml, BEFORE=0 AFTER=1 AGAIN=1, C8_LATER_EPOCH, overwritten",
+    "epochs.pml, BEFORE=1 AFTER=1, C9_WAIT, overwritten",
     "replication.pml, N=2 COMMITS=0 PROMOTIONS=2, R1_NAMED_PRIMARY, duplicate",
     "replication.pml, N=2 COMMITS=2 PROMOTIONS=2, R2_KEEP_REPLICA, lost",
     "replication.pml, N=2 COMMITS=2 PROMOTIONS=2, R3_REFUSE, lost",
