@@ -75,17 +75,19 @@ class ReplicaRequestsTest {
 
   @Test
   void acceptLossPassesTheVersionAndTheAnswer() {
-    requests.acceptLoss(new ControlRequest.AcceptLoss(NAME, 7), answers::add);
+    requests.acceptLoss(
+        new ControlRequest.AcceptLoss(NAME, 7), /* quorumOff= */ true, answers::add);
 
     replies.getFirst().accept(new Reply(Result.SUCCEEDED, ""));
 
-    assertEquals(List.of(new ReplicationRequest.AcceptLoss(7)), submitted);
+    assertEquals(List.of(new ReplicationRequest.AcceptLoss(7, /* quorumOff= */ true)), submitted);
     assertEquals(List.of(ControlAnswer.Ok.of()), answers);
   }
 
   @Test
   void unansweredAcceptLossIsCancelledSoThatItDoesNotTakeEffectLater() {
-    requests.acceptLoss(new ControlRequest.AcceptLoss(NAME, 7), answers::add);
+    requests.acceptLoss(
+        new ControlRequest.AcceptLoss(NAME, 7), /* quorumOff= */ false, answers::add);
 
     timers.getFirst().run();
 

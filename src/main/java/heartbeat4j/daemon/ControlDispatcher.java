@@ -129,7 +129,11 @@ final class ControlDispatcher implements ControlHandler {
       case ControlRequest.CopyResult(String database) ->
           context.eventLoop().post(_ -> reply.accept(replicaRequests.copyResult(database)));
       case ControlRequest.AcceptLoss loss ->
-          carryOut(pending, _ -> replicaRequests.acceptLoss(loss, pending::reply));
+          carryOut(
+              pending,
+              _ ->
+                  replicaRequests.acceptLoss(
+                      loss, !context.configuration().policy().requiresMajority(), pending::reply));
       case ControlRequest.Parameter(String name) ->
           context.eventLoop().post(_ -> reply.accept(parameterAnswer(name)));
       case ControlRequest.History query ->

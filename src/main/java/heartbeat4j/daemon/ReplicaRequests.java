@@ -68,12 +68,13 @@ final class ReplicaRequests {
   }
 
   /** The reply must ignore all answers but the first. */
-  void acceptLoss(ControlRequest.AcceptLoss request, Consumer<ControlAnswer> reply) {
+  void acceptLoss(
+      ControlRequest.AcceptLoss request, boolean quorumOff, Consumer<ControlAnswer> reply) {
     Duration limit = ControlRequest.AcceptLoss.WAIT_MAX;
     Runnable cancel =
         rules.submit(
             request.database(),
-            new ReplicationRequest.AcceptLoss(request.version()),
+            new ReplicationRequest.AcceptLoss(request.version(), quorumOff),
             it -> reply.accept(toAnswer(it)));
     scheduler.accept(
         limit,

@@ -135,7 +135,6 @@ class ReplicationParserTest {
       delimiter = '|',
       textBlock =
           """
-          quorum off | remove "quorum off"
           replication | expected one database
           replication primary alone=maybe | write yes or no
           replication primary timeout=10ms | out of range
@@ -182,6 +181,14 @@ class ReplicationParserTest {
     host.uname = "carol";
 
     assertEquals(List.of(), assertAccepted(check(TRIO, "alice primary::r0")).databases());
+  }
+
+  @Test
+  void quorumOffIsAcceptedWithAWarning() {
+    ConfigResult result = check(MONITORED + "\nquorum off\n", GROUP);
+
+    assertEquals(List.of(), errors(result));
+    assertOne("only after ha replica accept-loss; remove \"quorum off\"", warnings(result));
   }
 
   @Test

@@ -64,6 +64,30 @@ class RepairCommandTest {
   }
 
   @Test
+  void acceptLossWithoutAMajoritySaysWhatTheOperatorVouchesForAndRetriesTheStart() {
+    answer();
+    answer();
+    StatusDocument status = cluster.withOnlyStaleNode().dead(CAROL).document();
+
+    assertEquals(ExitCode.OK, run(new AcceptLossCommand(), status, ""));
+
+    assertEquals(
+        List.of(
+            new ControlRequest.AcceptLoss(NAME, DatabaseFixture.VERSION),
+            new ControlRequest.Clear("192.0.2.10")),
+        requests);
+    String promise =
+        """
+        No majority can confirm this, so it needs quorum off in ha.cf. Missing: alice, carol
+        You vouch that:
+          - the missing members are off, and not merely cut off from bob;
+          - they have no commits that bob lacks, or you give those up;
+          - you will start them only while bob runs and they can reach it.
+        """;
+    assertTrue(output.toString().contains(promise), output::toString);
+  }
+
+  @Test
   void acceptLossWithoutARecordPassesVersionZero() {
     answer();
     cluster.blank(ALICE).blank(BOB).blank(CAROL).unowned();

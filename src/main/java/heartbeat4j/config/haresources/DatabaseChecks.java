@@ -101,11 +101,14 @@ final class DatabaseChecks {
           "%s needs at least three members, so that a majority knows which node has all commits;"
               + " add a witness to ha.cf",
           quoted);
-    } else if (draft.scalars.isSetTo(Directive.QUORUM, "off")) {
-      place.error("%s needs a majority of the members; remove \"quorum off\" from ha.cf", quoted);
     } else if (draft.replication.dataNodesOf(group).size() < 2) {
       place.error(
           "%s needs a second node for its replica; let a node that is not a witness run this group",
+          quoted);
+    } else if (draft.scalars.isSetTo(Directive.QUORUM, "off")) {
+      place.warn(
+          "%s starts without a majority only after ha replica accept-loss; remove \"quorum off\""
+              + " from ha.cf when the other members are back",
           quoted);
     }
   }

@@ -21,6 +21,8 @@ import java.util.TreeSet;
  * other node is rewound: their data stays as it is until an operator has it replaced by a copy.
  */
 final class LossAcceptance implements RequestTask {
+  static final String CHANGED = "the situation has changed meanwhile; check it with ha replica";
+
   private final ReplicationContext context;
   private final long shownVersion;
   private Optional<Proposal> proposal = Optional.empty();
@@ -49,16 +51,14 @@ final class LossAcceptance implements RequestTask {
   }
 
   private Optional<String> findRefusal(ServerInspection observed) {
-    DatabaseState state = observed.state();
-    if (state.data() == Data.NONE || state.data() == Data.DAMAGED || context.isForeign(observed)) {
-      return Optional.of("this node has no usable data of this database");
-    }
-    if (state.logEnd().equals(LogPosition.NONE)) {
-      return Optional.of("the local server does not answer");
+    Optional<String> unusable = findUnusableData(context, observed);
+    if (unusable.isPresent()) {
+      return unusable;
     }
     boolean lost = context.register().isMajorityLost();
     if (!lost && !context.register().isMajorityReporting()) {
-      return Optional.of("no majority of the members is online");
+      return Optional.of(
+          "no majority of the members is online; start more of them, or see \"Run without a majority\" in the manual");
     }
     for (var report : context.peers().all().entrySet()) {
       NodeName node = report.getKey();
@@ -77,19 +77,48 @@ final class LossAcceptance implements RequestTask {
         .map(_ -> "this node has all commits, so there is no loss to accept");
   }
 
+  static Optional<String> findUnusableData(ReplicationContext context, ServerInspection observed) {
+    DatabaseState state = observed.state();
+    if (state.data() == Data.NONE || state.data() == Data.DAMAGED || context.isForeign(observed)) {
+      return Optional.of("this node has no usable data of this database");
+    }
+    if (state.logEnd().equals(LogPosition.NONE)) {
+      return Optional.of("the local server does not answer");
+    }
+    return Optional.empty();
+  }
+
   private boolean isNamed(NodeName node) {
     return context.register().bestKnown().filter(it -> it.names(node)).isPresent();
   }
 
   private Optional<Ending> onResult(ReplicationRecord record) {
     if (!record.primary().equals(context.self()) || !created.contains(record.lineage().number())) {
-      return Ending.failed("the situation has changed meanwhile; check it with ha replica");
+      return Ending.failed(CHANGED);
     }
+    logAcceptance(context, record);
+    return Ending.succeeded("");
+  }
+
+  static void logAcceptance(ReplicationContext context, ReplicationRecord record) {
     context.log(
         Notice.Level.WARN,
         "this node's data is now the database",
         "an operator has accepted the loss of all commits after " + record.position());
-    return Ending.succeeded("");
+  }
+
+  /** The record that begins a lineage with the local data. */
+  static ReplicationRecord firstRecord(
+      ReplicationContext context, DatabaseState state, long version, Voters voters) {
+    return new ReplicationRecord(
+        version,
+        context.self(),
+        state.address(),
+        Optional.empty(),
+        ReplicationRecord.Lineage.of(version, state.systemId(), List.of(context.self())),
+        state.secured(),
+        voters,
+        context.wallSeconds());
   }
 
   /** Tests the refusals again, because a node with all commits may return while this waits. */
@@ -116,19 +145,10 @@ final class LossAcceptance implements RequestTask {
     }
 
     private ReplicationRecord createRecord(long lastVersion, Voters voters) {
-      DatabaseState state = observed.state();
       // Members may still remember the floor of a lineage whose record is lost.
       long version = Math.max(lastVersion, context.peers().floorLineage()) + 1;
       created.add(version);
-      return new ReplicationRecord(
-          version,
-          context.self(),
-          state.address(),
-          Optional.empty(),
-          ReplicationRecord.Lineage.of(version, state.systemId(), List.of(context.self())),
-          state.secured(),
-          voters,
-          context.wallSeconds());
+      return firstRecord(context, observed.state(), version, voters);
     }
   }
 }

@@ -41,6 +41,7 @@ public final class Replication {
   private final ReplicationContext context;
   private final EligibilityCheck eligibility;
   private final StatusCalls statusCalls;
+  private final ForcedAcceptance forcedAcceptance;
   private final OwnReport report;
   private final StopDelay stopDelay;
   private final SortedMap<NodeName, Moment> incompleteSince = new TreeMap<>();
@@ -68,6 +69,7 @@ public final class Replication {
     context = new ReplicationContext(settings, stored, proposer, wallSeconds);
     eligibility = new EligibilityCheck(now, context);
     statusCalls = new StatusCalls(now, context);
+    forcedAcceptance = new ForcedAcceptance(context);
     report = new OwnReport(context, eligibility);
     stopDelay = new StopDelay(context);
   }
@@ -78,6 +80,7 @@ public final class Replication {
     context.peers().expire(now);
     advanceRegister(now);
     advanceDelayedStop(now);
+    forcedAcceptance.advance();
     advanceRequest(now);
     advanceRole(now);
     statusCalls.advance(now);
@@ -150,6 +153,9 @@ public final class Replication {
       statusCalls.add(id);
     } else if (context.server().isReplacingData()) {
       reply(id, isStop ? Result.SUCCEEDED : Result.FAILED, "this node's data is being replaced");
+    } else if (request instanceof ReplicationRequest.AcceptLoss loss
+        && forcedAcceptance.isNeededFor(loss)) {
+      forcedAcceptance.begin(id, loss);
     } else if (active.isPresent() && !isStop && !(request instanceof ReplicationRequest.Start)) {
       reply(id, Result.FAILED, "another operation on the database is in progress");
     } else if (request instanceof ReplicationRequest.Stop stop
@@ -189,6 +195,7 @@ public final class Replication {
   private void onCancelled(long id) {
     statusCalls.cancel(id);
     delayedStop = delayedStop.filter(it -> it.id() != id);
+    forcedAcceptance.cancel(id);
     if (active.filter(it -> it.id() == id).isPresent()) {
       cancelled = true;
       if (!(active.get().request() instanceof ReplicationRequest.Copy)) {

@@ -1,11 +1,13 @@
 package heartbeat4j.tools.replica;
 
 import heartbeat4j.daemon.control.ControlRequest;
+import heartbeat4j.daemon.control.ControlResult;
 import heartbeat4j.daemon.control.status.WallTimeFormat;
 import heartbeat4j.protocol.model.status.DatabaseStatus;
 import heartbeat4j.protocol.model.status.DatabaseStatus.Member;
 import heartbeat4j.protocol.model.status.DatabaseStatus.Roles;
 import heartbeat4j.protocol.model.status.DatabaseStatus.State;
+import heartbeat4j.protocol.model.status.StatusDocument;
 import heartbeat4j.tools.common.ExitCode;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -21,7 +23,9 @@ import picocli.CommandLine.Command;
       "Let this node become primary, and give up the commits that it lacks.",
       "Use it, as root, only if the nodes with the newest commits are gone for good, or too many"
           + " members have lost the replication record. It shows what is given up, and asks. All"
-          + " other nodes then need ha replica copy."
+          + " other nodes then need ha replica copy.",
+      "With quorum off in ha.cf, it also works without a majority of the members. You then vouch"
+          + " that the missing ones are off; see \"Run without a majority\" in the manual."
     },
     exitCodeList = {
       " 0:this node may become primary",
@@ -35,10 +39,29 @@ final class AcceptLossCommand extends RepairCommand {
 
   @Override
   ExitCode run(RepairDialog dialog, String name) {
-    return dialog.withDatabase(name, (database, self) -> acceptLoss(dialog, database, self));
+    return dialog.withStatus(
+        status ->
+            dialog.select(
+                status,
+                name,
+                (database, self) ->
+                    acceptLoss(dialog, database, self, findMissingMajority(status, database))));
   }
 
-  private static ExitCode acceptLoss(RepairDialog dialog, DatabaseStatus database, Member self) {
+  /** The members that are down, if the record has no majority without them; otherwise none. */
+  private static List<String> findMissingMajority(StatusDocument status, DatabaseStatus database) {
+    List<String> down =
+        status.nodes().stream()
+            .filter(StatusDocument.Node::isDeadMember)
+            .map(StatusDocument.Node::name)
+            .toList();
+    long members = status.nodes().stream().filter(it -> !it.isPingNode()).count();
+    boolean confirmed = database.record().filter(Roles::confirmed).isPresent();
+    return confirmed && 2L * down.size() < members ? List.of() : down;
+  }
+
+  private static ExitCode acceptLoss(
+      RepairDialog dialog, DatabaseStatus database, Member self, List<String> missing) {
     Optional<Member> running =
         database
             .record()
@@ -51,16 +74,20 @@ final class AcceptLossCommand extends RepairCommand {
     }
     long version = database.record().map(Roles::version).orElse(0L);
     return dialog.confirmAndSend(
-        describe(database, self),
+        describe(database, self, missing),
         new ControlRequest.AcceptLoss(database.name(), version),
         remarks -> {
           remarks.forEach(dialog::print);
+          if (!missing.isEmpty()) {
+            // A start that has found no majority would be retried only after a minute.
+            ControlResult _ = dialog.daemon().send(new ControlRequest.Clear(database.group()));
+          }
           dialog.print(self.node() + " may now become primary; ha status shows the progress.");
           return ExitCode.OK;
         });
   }
 
-  private static List<String> describe(DatabaseStatus database, Member self) {
+  private static List<String> describe(DatabaseStatus database, Member self, List<String> missing) {
     List<String> lines = new ArrayList<>();
     lines.add(database.name() + ": " + database.summary());
     lines.add("");
@@ -73,7 +100,20 @@ final class AcceptLossCommand extends RepairCommand {
                 .formatted(other.node()));
       }
     }
+    if (!missing.isEmpty()) {
+      lines.addAll(describePromise(String.join(", ", missing), self.node()));
+    }
     return lines;
+  }
+
+  private static List<String> describePromise(String missing, String self) {
+    return List.of(
+        "",
+        "No majority can confirm this, so it needs quorum off in ha.cf. Missing: " + missing,
+        "You vouch that:",
+        "  - the missing members are off, and not merely cut off from %s;".formatted(self),
+        "  - they have no commits that %s lacks, or you give those up;".formatted(self),
+        "  - you will start them only while %s runs and they can reach it.".formatted(self));
   }
 
   private static List<String> describeLoss(Optional<Roles> record, Member self) {

@@ -31,16 +31,20 @@ record RepairDialog(
   /** Runs the action with the named database, and with this node as one that keeps its data. */
   ExitCode withDatabase(
       String name, BiFunction<DatabaseStatus, DatabaseStatus.Member, ExitCode> action) {
+    return withStatus(status -> select(status, name, action));
+  }
+
+  ExitCode withStatus(Function<StatusDocument, ExitCode> action) {
     return send(
         new ControlRequest.Status(),
         lines ->
             switch (StatusJson.read(String.join("", lines))) {
               case StatusJson.Read.Invalid(String reason) -> fail(reason);
-              case StatusJson.Read.Valid(StatusDocument status) -> select(status, name, action);
+              case StatusJson.Read.Valid(StatusDocument status) -> action.apply(status);
             });
   }
 
-  private ExitCode select(
+  ExitCode select(
       StatusDocument status,
       String name,
       BiFunction<DatabaseStatus, DatabaseStatus.Member, ExitCode> action) {

@@ -121,7 +121,7 @@ public final class DatabaseFixture {
   }
 
   /** Its last report is still recent. */
-  DatabaseFixture dead(NodeName node) {
+  public DatabaseFixture dead(NodeName node) {
     dead.add(node);
     return this;
   }

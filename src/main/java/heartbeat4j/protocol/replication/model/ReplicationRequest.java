@@ -42,8 +42,13 @@ public sealed interface ReplicationRequest {
    * Makes this node's data the database, and gives up the commits that it lacks.
    *
    * @param version of the record that the operator has been shown; 0 if there was none
+   * @param quorumOff ha.cf has {@code quorum off}, so the request needs no majority
    */
-  record AcceptLoss(long version) implements ReplicationRequest {}
+  record AcceptLoss(long version, boolean quorumOff) implements ReplicationRequest {
+    public AcceptLoss(long version) {
+      this(version, /* quorumOff= */ false);
+    }
+  }
 
   /** How a request has ended. */
   enum Result {

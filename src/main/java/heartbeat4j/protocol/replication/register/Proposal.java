@@ -123,12 +123,16 @@ public final class Proposal {
     }
   }
 
-  /** Absent until the promises suffice. The voters are those of the newest record among them. */
+  /**
+   * Absent until the promises suffice. The voters are those of the newest record among them. No
+   * majority suffices for a record of an earlier epoch, because a forced record has replaced it.
+   */
   private Optional<ReplicationRecord> computeProposed() {
     StoredCopy newest =
         answers.values().stream().max(Comparator.comparing(StoredCopy::accepted)).orElseThrow();
     Map<NodeName, Long> copies = answeringCopies();
-    if (newest.record().filter(it -> it.voters().isMajority(copies)).isPresent()) {
+    if (newest.accepted().epoch() == ballot.epoch()
+        && newest.record().filter(it -> it.voters().isMajority(copies)).isPresent()) {
       return newest.record().map(base -> host.complete(change.applyTo(base), newest.accepted()));
     }
     return copies.keySet().containsAll(host.members())

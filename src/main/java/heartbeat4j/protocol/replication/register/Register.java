@@ -19,6 +19,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * The record of one database as this member sees and changes it: its own copy, at most one proposal
@@ -46,6 +47,7 @@ public final class Register {
   private Ballot chosenBallot = Ballot.NONE;
   private Optional<ReplicationRecord> chosen = Optional.empty();
   private Optional<Proposal> proposal = Optional.empty();
+  private StoredCopy newestAnswer;
 
   /** Whether {@link #proposal} is a background one, which gives way to every other. */
   private boolean inBackground;
@@ -65,6 +67,7 @@ public final class Register {
     this.actions = actions;
     this.acceptor = new Acceptor(stored, actions);
     this.highestRound = stored.promised().round();
+    this.newestAnswer = stored;
   }
 
   public void setMembers(List<NodeName> changed) {
@@ -79,6 +82,18 @@ public final class Register {
     proposal = Optional.of(created);
     inBackground = false;
     return created;
+  }
+
+  /**
+   * Replaces the record without a majority, in a new epoch and with this member as its only voter.
+   * It is chosen once it is on the local disk, and no member learns of the epoch before that.
+   */
+  public void force(Function<Voters, ReplicationRecord> record, long wallSeconds) {
+    long round = Math.max(highestRound, acceptor.latest().promised().round());
+    Voters alone = Voters.of(Map.of(self, acceptor.latest().id()));
+    acceptor
+        .onAccept(new Ballot(round, proposer).inLaterEpoch(wallSeconds), record.apply(alone))
+        .ifPresent(this::answer);
   }
 
   /** Gives up the present proposal. It may still take effect, until a later one has a result. */
@@ -99,6 +114,9 @@ public final class Register {
       case ReplicationMessage.Answer(StoredCopy copy) -> {
         noteBallot(copy.promised());
         copies.record(now, sender, copy.id(), copy.accepted());
+        if (copy.accepted().isHigherThan(newestAnswer.accepted())) {
+          newestAnswer = copy;
+        }
         proposal.ifPresent(it -> it.onAnswer(now, sender, copy));
       }
       case ReplicationMessage.Report report -> {
@@ -256,6 +274,11 @@ public final class Register {
     return chosen.or(() -> acceptor.latest().record());
   }
 
+  /** The newest record that any member has shown, even if it has never been on a majority. */
+  public Optional<ReplicationRecord> newestShown() {
+    return newestAnswer.record();
+  }
+
   public StoredCopy durableCopy() {
     return acceptor.durable();
   }
@@ -265,8 +288,13 @@ public final class Register {
     return copies.ids().keySet().containsAll(members) && !isMajorityReporting();
   }
 
+  /** Whether the reporting members could complete a proposal; one needs the present epoch. */
   public boolean isMajorityReporting() {
-    return bestKnown().filter(it -> it.voters().isMajority(copies.ids())).isPresent();
+    long epoch = new Ballot(highestRound, proposer).epoch();
+    Optional<ReplicationRecord> record =
+        chosenBallot.epoch() == epoch ? bestKnown() : newestShown();
+    return !copies.idsWhere(it -> it.epoch() == epoch).isEmpty()
+        && record.filter(it -> it.voters().isMajority(copies.ids())).isPresent();
   }
 
   /** The reporting members that do not count as a voter with the chosen record. */
