@@ -58,7 +58,8 @@ final class LossAcceptance implements RequestTask {
     boolean lost = context.register().isMajorityLost();
     if (!lost && !context.register().isMajorityReporting()) {
       return Optional.of(
-          "no majority of the members is online; start more of them, or see \"Run without a majority\" in the manual");
+          "no majority of the members is online; start more of them, or see"
+              + " \"Run without a majority\" in the manual");
     }
     for (var report : context.peers().all().entrySet()) {
       NodeName node = report.getKey();

@@ -58,7 +58,7 @@ public final class Replication {
    *
    * @param stored the copy on disk, or a blank one with a random identifier
    * @param proposer a random number that differs for each instance of this class
-   * @param wallSeconds Unix time, which is only displayed
+   * @param wallSeconds Unix time, which is displayed, and orders the records forced by operators
    */
   public Replication(
       Moment now,

@@ -11,6 +11,7 @@ import heartbeat4j.protocol.replication.model.StoredCopy;
 import heartbeat4j.protocol.replication.model.Voters;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -90,7 +91,7 @@ public final class Register {
    */
   public void force(Function<Voters, ReplicationRecord> record, long wallSeconds) {
     long round = Math.max(highestRound, acceptor.latest().promised().round());
-    Voters alone = Voters.of(Map.of(self, acceptor.latest().id()));
+    Voters alone = Voters.of(Collections.singletonMap(self, acceptor.latest().id()));
     acceptor
         .onAccept(new Ballot(round, proposer).inLaterEpoch(wallSeconds), record.apply(alone))
         .ifPresent(this::answer);
