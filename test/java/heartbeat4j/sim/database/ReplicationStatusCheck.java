@@ -46,7 +46,7 @@ final class ReplicationStatusCheck {
   /** Only a member that reports counts as online, which gives the fewest problems. */
   static List<StatusProblem> problemsOf(ReplicationView view) {
     DatabaseContext context =
-        new DatabaseContext("db", false, view.reports().keySet(), Set.of(), Long::toString);
+        new DatabaseContext("db", false, true, view.reports().keySet(), Set.of(), Long::toString);
     return new DatabaseAssessment(view, context).problems();
   }
 

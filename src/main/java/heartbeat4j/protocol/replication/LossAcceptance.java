@@ -8,6 +8,7 @@ import heartbeat4j.protocol.replication.model.DatabaseState.Data;
 import heartbeat4j.protocol.replication.model.LogPosition;
 import heartbeat4j.protocol.replication.model.ReplicationRecord;
 import heartbeat4j.protocol.replication.model.ReplicationRequest;
+import heartbeat4j.protocol.replication.model.UnmetCondition;
 import heartbeat4j.protocol.replication.model.Voters;
 import heartbeat4j.protocol.replication.register.Proposal;
 import heartbeat4j.protocol.replication.register.RecordChange;
@@ -66,7 +67,10 @@ final class LossAcceptance implements RequestTask {
       if (context.peers().runsAsPrimary(node)) {
         return Optional.of("the primary runs on " + node);
       }
-      if (!lost && report.getValue().eligible().orElse(isNamed(node))) {
+      // A node that only waits for a repair of its host still has the commits.
+      boolean repairable =
+          report.getValue().readiness().findObstacleTo(UnmetCondition.Impact.PROMOTION).isPresent();
+      if (!lost && report.getValue().eligible().filter(_ -> !repairable).orElse(isNamed(node))) {
         return Optional.of(
             "%s is online, and the record says that it has all commits".formatted(node));
       }

@@ -117,8 +117,8 @@ class ProtocolModelTest {
     "voters.pml, SETS=3, 246903",
     "epochs.pml, BEFORE=1 AFTER=2, 31879",
     "epochs.pml, BEFORE=0 AFTER=1 AGAIN=2, 63206",
-    "replication.pml, N=2 COMMITS=2 PROMOTIONS=2, 33366",
-    "replication.pml, N=3 COMMITS=1 PROMOTIONS=2, 428828"
+    "replication.pml, N=2 COMMITS=2 PROMOTIONS=2, 35646",
+    "replication.pml, N=3 COMMITS=1 PROMOTIONS=2, 463388"
   })
   void noReachableStateForksTheRecordOrLosesACommit(String model, String macros, int states)
       throws IOException, InterruptedException {
@@ -133,8 +133,8 @@ class ProtocolModelTest {
     "voters.pml, SETS=4, 629659",
     "epochs.pml, BEFORE=1 AFTER=3, 879713",
     "epochs.pml, BEFORE=0 AFTER=2 AGAIN=2, 1813234",
-    "replication.pml, N=2 COMMITS=4 PROMOTIONS=4, 3463452",
-    "replication.pml, N=3 COMMITS=2 PROMOTIONS=2, 2493416"
+    "replication.pml, N=2 COMMITS=4 PROMOTIONS=4, 3595432",
+    "replication.pml, N=3 COMMITS=2 PROMOTIONS=2, 2672096"
   })
   void largerBoundsForkNoRecordAndLoseNoCommit(String model, String macros, int states)
       throws IOException, InterruptedException {
@@ -162,7 +162,9 @@ class ProtocolModelTest {
     "replication.pml, N=2 COMMITS=2 PROMOTIONS=2, R5_CATCH_UP, lost",
     "replication.pml, N=2 COMMITS=2 PROMOTIONS=2, R5_VERSION, lost",
     "replication.pml, N=2 COMMITS=2 PROMOTIONS=2, R7_READ, lost",
-    "replication.pml, N=2 COMMITS=2 PROMOTIONS=2, R7_STOP_FIRST, lost"
+    "replication.pml, N=2 COMMITS=2 PROMOTIONS=2, R7_STOP_FIRST, lost",
+    "replication.pml, N=2 COMMITS=2 PROMOTIONS=2, R8_VERSION, lost",
+    "replication.pml, N=2 COMMITS=2 PROMOTIONS=2, R8_NOT_PROMOTED, lost"
   })
   void removingAReplicationRuleViolatesItsProperty(
       String model, String macros, String rule, String violation)

@@ -32,7 +32,12 @@ public final class DatabaseAssessment {
         new DatabaseFacts(
             view,
             new DatabaseContext(
-                "", false, view.reports().keySet(), new TreeSet<>(), Long::toString));
+                "",
+                /* disabled= */ false,
+                /* quorate= */ true,
+                view.reports().keySet(),
+                new TreeSet<>(),
+                Long::toString));
     return view.record()
         .filter(it -> it.primary().text().equalsIgnoreCase(node) && facts.isPrimaryRunning())
         .flatMap(ReplicationRecord::replica)

@@ -175,6 +175,14 @@ record DatabaseFacts(ReplicationView view, DatabaseContext context) {
     return !voters.isMajority(copies);
   }
 
+  /** Whether the voters that are not dead could form a majority. */
+  boolean isMajorityOnline(ReplicationRecord record) {
+    Map<NodeName, Long> copies = new TreeMap<>(record.voters().former());
+    copies.putAll(record.voters().current());
+    copies.keySet().removeIf(it -> stateOf(it) == State.OFFLINE);
+    return record.voters().isMajority(copies);
+  }
+
   /** Says which nodes have the commits, as a clause. */
   String describeCopies(ReplicationRecord record) {
     return record.replica().isPresent()

@@ -72,7 +72,12 @@ public final class ReplicatedStatus {
       document.admin().standbySetting(member.text()).ifPresent(_ -> standby.add(member));
     }
     return new DatabaseContext(
-        group.name(), document.isDisabled(group), online, standby, timeFormat);
+        group.name(),
+        document.isDisabled(group),
+        document.quorum().filter(it -> !it.present()).isEmpty(),
+        online,
+        standby,
+        timeFormat);
   }
 
   /** A node that is still joining counts as soon as it reports. */

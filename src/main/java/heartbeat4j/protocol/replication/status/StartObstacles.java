@@ -32,6 +32,9 @@ record StartObstacles(DatabaseFacts facts) {
     if (facts.isMajorityLost()) {
       return Optional.of(diagnoseLostMajority(record));
     }
+    if (!facts.isMajorityOnline(record) && !facts.isPrimaryRunning()) {
+      return Optional.of(diagnoseMinority());
+    }
     if (!facts.view().confirmed()) {
       return Optional.of(
           new Diagnosis(
@@ -79,6 +82,19 @@ record StartObstacles(DatabaseFacts facts) {
         ("with all members up, run ha replica accept-loss %s on the node with the newest data;"
                 + " the last known primary is %s")
             .formatted(facts.name(), record.primary()));
+  }
+
+  private Diagnosis diagnoseMinority() {
+    NodeName self = facts.view().settings().self();
+    String start = "start " + join(facts.silentMembers());
+    boolean usable = facts.view().settings().keepsData() && facts.stateOf(self) != State.NEEDS_COPY;
+    return new Diagnosis(
+        Code.RECORD_INCOMPLETE,
+        "no majority of the members is online, so it is unknown which node has all commits",
+        facts.context().quorate() && usable
+            ? "%s; if that is impossible and they are off, run ha replica accept-loss %s on %s"
+                .formatted(start, facts.name(), self)
+            : start + "; if that is impossible, see \"Run without a majority\" in the manual");
   }
 
   private String remedyForSilentMembers() {

@@ -1,0 +1,142 @@
+package heartbeat4j.protocol.replication.status;
+
+import static heartbeat4j.protocol.replication.status.DatabaseFixture.ALICE;
+import static heartbeat4j.protocol.replication.status.DatabaseFixture.BOB;
+import static heartbeat4j.protocol.replication.status.DatabaseFixture.CAROL;
+import static heartbeat4j.protocol.replication.status.DatabaseFixture.NAME;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import heartbeat4j.protocol.model.status.StatusProblem;
+import heartbeat4j.protocol.model.status.StatusProblem.Code;
+import heartbeat4j.protocol.replication.model.ServerCondition;
+import heartbeat4j.protocol.replication.model.ServerReadiness.Aspect;
+import heartbeat4j.protocol.replication.model.UnmetCondition.Kind;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** How the status words the unmet conditions and the differences of the data nodes. */
+class ReadinessFaultsTest {
+  private static final String RELOAD =
+      "correct that setting, then on bob, run: pg_ctlcluster 15 main reload";
+  private static final String INIT = "run ha replica init postgresql::15/main";
+
+  private final DatabaseFixture cluster = new DatabaseFixture();
+
+  @Test
+  void unmetConditionNamesTheNodeTheCauseAndTheRemedy() {
+    cluster.unmet(BOB, Kind.RELOAD_IGNORED, "a.conf line 2", RELOAD).ineligible(BOB);
+
+    StatusProblem problem = onlyProblem();
+
+    assertEquals(Code.DATABASE_CHECK_FAILED, problem.code());
+    assertEquals(
+        "database " + NAME + ": the server on bob ignores every reload (a.conf line 2)",
+        problem.text());
+    assertEquals(
+        List.of("correct that setting, then on bob, run:", "pg_ctlcluster 15 main reload"),
+        problem.nextStepParts());
+    assertFalse(problem.redacted(it -> it).text().contains("a.conf"));
+    assertEquals(
+        Optional.of(false),
+        cluster.document().databases().getFirst().findMember("bob").orElseThrow().canTakeOver());
+  }
+
+  @Test
+  void outageNamesTheRepairInsteadOfALoss() {
+    cluster
+        .unmet(BOB, Kind.RELOAD_IGNORED, "a.conf line 2", RELOAD)
+        .ineligible(BOB)
+        .dead(ALICE)
+        .unowned();
+
+    StatusProblem outage = cluster.document().problems().getFirst();
+
+    assertEquals(Code.GROUP_NOT_RUNNING, outage.code());
+    assertTrue(outage.text().contains("every commit is on alice and bob"), outage::text);
+    assertEquals("start alice, or " + RELOAD, outage.nextStep());
+  }
+
+  @Test
+  void standbyOfThePrimaryIsRefusedWhileItsReplicaIsNotReady() {
+    assertEquals(
+        Optional.empty(), DatabaseAssessment.findObstacleToLeaving(cluster.view(), "alice"));
+
+    cluster.unmet(BOB, Kind.DATABASE_UNUSABLE, "database shop", "install it").ineligible(BOB);
+
+    assertTrue(
+        DatabaseAssessment.findObstacleToLeaving(cluster.view(), "Alice")
+            .orElseThrow()
+            .contains("database shop"));
+    assertEquals(Optional.empty(), DatabaseAssessment.findObstacleToLeaving(cluster.view(), "bob"));
+  }
+
+  @Test
+  void differenceWarnsButPreventsNoTakeover() {
+    cluster
+        .checksum(ALICE, Aspect.ACCESS_RULES, 1)
+        .checksum(ALICE, Aspect.LISTENER, 1)
+        .checksum(BOB, Aspect.ACCESS_RULES, 2);
+
+    assertEquals(Code.DATABASE_NODES_DIFFER, onlyProblem().code());
+    assertTrue(onlyProblem().text().contains("pg_hba.conf"));
+    assertTrue(cluster.document().databases().getFirst().synchronous());
+  }
+
+  @Test
+  void differentPasswordHidesTheChecksumsThatDependOnIt() {
+    for (Aspect aspect : Aspect.values()) {
+      cluster.checksum(ALICE, aspect, 1).checksum(BOB, aspect, 2);
+    }
+
+    assertTrue(onlyProblem().nextStep().contains("heartbeat.pgpass"));
+  }
+
+  @Test
+  void primaryWithAReplacedProgramIsMovedIfItCanBe() {
+    cluster.unmet(ALICE, Kind.PROGRAM_REPLACED, "", "restart it");
+    assertEquals("run ha move 192.0.2.10 bob on alice", onlyProblem().nextStep());
+
+    cluster.withoutReplica();
+
+    assertEquals("restart it", nextStepOf(Code.DATABASE_CHECK_FAILED));
+  }
+
+  @Test
+  void nodeThatHasNotBeenSetUpIsNotToldToCopy() {
+    cluster.withoutReplica().emptied(BOB).unmet(BOB, Kind.NOT_SET_UP, "", INIT);
+
+    assertEquals(INIT + " on alice", nextStepOf(Code.REPLICA_NEEDS_COPY));
+  }
+
+  @Test
+  void lastServerIsToldToAcceptALossOnlyIfThatWorks() {
+    cluster.report(BOB, ServerCondition.NOT_STREAMING, "").dead(ALICE).dead(CAROL).unowned();
+    cluster.editor().set("quorum", "{present:false,detail:''}");
+    assertEquals(
+        "start alice and carol; if that is impossible, see \"Run without a majority\" in the"
+            + " manual",
+        nextStepOf(Code.GROUP_NOT_RUNNING));
+
+    cluster.editor().set("quorum", "{present:true,detail:''}");
+
+    assertTrue(nextStepOf(Code.GROUP_NOT_RUNNING).endsWith("accept-loss " + NAME + " on bob"));
+  }
+
+  private StatusProblem onlyProblem() {
+    List<StatusProblem> problems = cluster.document().problems();
+    assertEquals(1, problems.size(), problems::toString);
+    return problems.getFirst();
+  }
+
+  private String nextStepOf(Code code) {
+    List<StatusProblem> problems = cluster.document().problems();
+    return problems.stream()
+        .filter(it -> it.code() == code)
+        .findFirst()
+        .orElseThrow(() -> new AssertionError(problems.toString()))
+        .nextStep();
+  }
+}
