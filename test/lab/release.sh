@@ -5,7 +5,7 @@
 set -eu -o pipefail
 cd "$(dirname "$0")/../.."
 
-commits='18442bc 8a47d4b e0c9c8b8 3221d79b 4c4773bc' suffix=''
+commits='18442bc 8a47d4b e0c9c8b8 3221d79b 4c4773bc 6340c86e' suffix=''
 # ReleaseIT needs neither the man pages nor the annotation processor's files for native images.
 options=(-Dexec.skip -Dmaven.compiler.proc=none)
 [ "${1:-}" != --deb ] || commits=8a47d4b suffix=.deb options=(-Pdeb)

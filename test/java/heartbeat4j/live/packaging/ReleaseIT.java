@@ -54,10 +54,10 @@ class ReleaseIT {
 
   private static final String GROUPS =
       """
-            primary 198.51.100.100/24/eth0 Svc::p
-            primary 198.51.100.101/24/eth0 Svc::q
-            secondary 198.51.100.102/24/eth0 Svc::s
-            """;
+      primary 198.51.100.100/24/eth0 Svc::p
+      primary 198.51.100.101/24/eth0 Svc::q
+      secondary 198.51.100.102/24/eth0 Svc::s
+      """;
 
   private final Map<String, Path> installed = new TreeMap<>();
 
@@ -67,7 +67,8 @@ class ReleaseIT {
     SECOND("8a47d4b", "4.0.0-SNAPSHOT"),
     THIRD("e0c9c8b8", "4.1.0"),
     FOURTH("3221d79b", "4.2.0"),
-    FIFTH("4c4773bc", "4.3.0");
+    FIFTH("4c4773bc", "4.3.0"),
+    SIXTH("6340c86e", "4.4.0");
 
     private final String commit;
     private final String version;
@@ -79,7 +80,7 @@ class ReleaseIT {
 
     /** Only the latest release is asked for them, since it has those of the earlier ones. */
     boolean hasMetricsChecked() {
-      return this == FIFTH;
+      return this == SIXTH;
     }
 
     Path home() {
@@ -238,7 +239,7 @@ class ReleaseIT {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"THIRD", "FOURTH", "FIFTH"})
+  @EnumSource(names = {"THIRD", "FOURTH", "FIFTH", "SIXTH"})
   @Tag("long")
   void threeFencedNodesAreUpgradedAndDowngradedAndFenceEachOtherWhileMixed(Release release) {
     Path old = release.home();
@@ -298,7 +299,7 @@ class ReleaseIT {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"FOURTH", "FIFTH"})
+  @EnumSource(names = {"FOURTH", "FIFTH", "SIXTH"})
   @Tag("long")
   void commandsReachANodeOfTheOtherVersionAndAChangeOfTheReleaseIsUndone(Release release)
       throws IOException {
@@ -357,7 +358,7 @@ class ReleaseIT {
 
   @Test
   void theStoredProtectionOfAPeerSurvivesUpgradeAndDowngrade() {
-    Path old = Release.FIFTH.home();
+    Path old = Release.SIXTH.home();
     try (DiskCluster cluster = new DiskCluster(2, LONG_TIMEOUTS, "bob Writer::disk\n")) {
       LabHost host = cluster.lab.host("alice");
       LabHost peer = cluster.lab.host("bob");
@@ -384,7 +385,7 @@ class ReleaseIT {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"FOURTH", "FIFTH"})
+  @EnumSource(names = {"FOURTH", "FIFTH", "SIXTH"})
   void restartStateAndMemberListsSurviveTheUpgrade(Release release) {
     Path old = release.home();
     // A daemon that inherits nothing waits for its dead peer for longer than this test does.
@@ -425,7 +426,7 @@ class ReleaseIT {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"THIRD", "FOURTH", "FIFTH"})
+  @EnumSource(names = {"THIRD", "FOURTH", "FIFTH", "SIXTH"})
   void settingsAndHistorySurviveUpgradeAndDowngrade(Release release) {
     Path old = release.home();
     try (Cluster cluster = startRelease(release)) {
@@ -521,13 +522,13 @@ class ReleaseIT {
           "ha.d/ldirectord.cf",
           "rw-r--r--",
           """
-                    virtual = 198.51.100.100:80
-                        real = 198.51.100.21:80 masq
-                        real = 198.51.100.22:80 masq
-                        real = 198.51.100.23:80 masq 3
-                        checktype = on
-                        scheduler = wrr
-                    """);
+          virtual = 198.51.100.100:80
+              real = 198.51.100.21:80 masq
+              real = 198.51.100.22:80 masq
+              real = 198.51.100.23:80 masq 3
+              checktype = on
+              scheduler = wrr
+          """);
       startDirector(cluster, old);
       command(host, "ha", "director", "drain", "198.51.100.23");
       command(host, "ha", "director", "ready", "198.51.100.23");

@@ -22,7 +22,7 @@ class ReleasedCommandsIT {
   @Test
   void noSubcommandOrOptionOfTheReleaseIsMissing() throws Exception {
     Set<String> missing;
-    try (URLClassLoader release = loaderOf(ReleaseIT.Release.FIFTH.home())) {
+    try (URLClassLoader release = loaderOf(ReleaseIT.Release.SIXTH.home())) {
       Class<?> ha = release.loadClass("heartbeat4j.tools.Ha");
       missing = usages("ha", ha.getMethod("commandLine").invoke(null));
     }
