@@ -201,7 +201,7 @@ final class Metrics {
         databases.stream().flatMap(Metrics::roleSamples));
     out.writeGauge(
         "database_lag_bytes",
-        "The log that the replica lacks; absent while that is unknown.",
+        "The log that the replica has not replayed; absent while that is unknown.",
         databases.stream().flatMap(Metrics::lagSamples));
   }
 

@@ -114,13 +114,13 @@ class ReadinessFaultsTest {
   @Test
   void lastServerIsToldToAcceptALossOnlyIfThatWorks() {
     cluster.report(BOB, ServerCondition.NOT_STREAMING, "").dead(ALICE).dead(CAROL).unowned();
-    cluster.editor().set("quorum", "{present:false,detail:''}");
+    cluster.editor().set("quorum", "{present:false,words:''}");
     assertEquals(
         "start alice and carol; if that is impossible, see \"Run without a majority\" in the"
             + " manual",
         nextStepOf(Code.GROUP_NOT_RUNNING));
 
-    cluster.editor().set("quorum", "{present:true,detail:''}");
+    cluster.editor().set("quorum", "{present:true,words:''}");
 
     assertTrue(nextStepOf(Code.GROUP_NOT_RUNNING).endsWith("accept-loss " + NAME + " on bob"));
   }

@@ -80,7 +80,8 @@ public record DatabaseStatus(
    * A node that keeps the data.
    *
    * @param detail the cause of its state, as a clause; may be empty
-   * @param behindBytes the log that it lacks; absent for the primary, and if it is unknown
+   * @param behindBytes the log that it has not replayed; absent for the primary, and if it is
+   *     unknown
    * @param canTakeOver absent for the running primary
    */
   public record Member(
