@@ -6,7 +6,6 @@ import static heartbeat4j.live.replication.DatabaseLab.sh;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.live.daemon.SystemdIT;
 import heartbeat4j.live.lab.LabHost;
 import heartbeat4j.live.lab.LabTest;
 import org.junit.jupiter.api.Order;
@@ -30,7 +29,7 @@ public class DatabaseFailoverIT {
       client.awaitCommit(cluster.bob.address());
       client.assertNoneMissing();
 
-      powerOn(cluster, cluster.alice);
+      cluster.powerOn(cluster.alice);
 
       awaitRoles(cluster, cluster.bob, cluster.alice);
 
@@ -39,13 +38,6 @@ public class DatabaseFailoverIT {
       awaitRoles(cluster, cluster.alice, cluster.bob);
       client.assertNoneMissing();
     }
-  }
-
-  /** On a busy machine, systemd's watchdog would kill each daemon that starts, after deadtime. */
-  private static void powerOn(DatabaseLab cluster, LabHost host) {
-    cluster.powerOnWithoutHeartbeat(host);
-    SystemdIT.install(host, "WatchdogSec=0");
-    sh(host, "systemctl start heartbeat");
   }
 
   private static void awaitRoles(DatabaseLab cluster, LabHost primary, LabHost replica) {
