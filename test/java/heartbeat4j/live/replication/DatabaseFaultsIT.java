@@ -8,13 +8,8 @@ import heartbeat4j.live.lab.LabHost;
 import heartbeat4j.live.lab.LabTest;
 import heartbeat4j.live.lab.Shell;
 import heartbeat4j.live.replication.DatabaseLab.Carol;
-import java.io.IOException;
-import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.LocalTime;
-import java.time.ZoneId;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
@@ -58,9 +53,8 @@ class DatabaseFaultsIT {
   @Timeout(value = 2, unit = TimeUnit.HOURS)
   void noAcknowledgedRowIsLostAndTheClusterRecovers(Carol topology) throws Exception {
     String name = topology.name().toLowerCase(Locale.ROOT) + "-" + SEED;
-    Path results = Files.createDirectories(Path.of("target/database-faults", name));
-    try (PrintWriter journal =
-            new PrintWriter(Files.newBufferedWriter(results.resolve("faults.log")), true);
+    Path results = Path.of("target/database-faults", name);
+    try (FaultJournal journal = new FaultJournal(results);
         DatabaseLab cluster = DatabaseLab.replicated(topology);
         RowClient client = RowClient.start(cluster)) {
       try {
@@ -71,14 +65,14 @@ class DatabaseFaultsIT {
                 .formatted(results, SEED, COUNT, topology, e.getMessage()),
             e);
       } finally {
-        saveLogs(cluster, results);
+        journal.saveLogs(cluster);
       }
     }
   }
 
-  private void run(DatabaseLab cluster, RowClient client, Random random, PrintWriter journal)
+  private void run(DatabaseLab cluster, RowClient client, Random random, FaultJournal journal)
       throws InterruptedException {
-    RandomFaults faults = new RandomFaults(cluster, random, text -> note(journal, text));
+    RandomFaults faults = new RandomFaults(cluster, random, journal::note);
     awaitOk(cluster, journal);
     int count = 0;
     while (count < COUNT) {
@@ -93,15 +87,14 @@ class DatabaseFaultsIT {
       faults.repairAll();
       awaitOk(cluster, journal);
       client.assertNoneMissing();
-      note(
-          journal,
+      journal.note(
           "OK after %d faults: %d acknowledged rows, none lost; %d copies"
               .formatted(count, client.acknowledged().size(), copies));
     }
-    note(journal, injected.toString());
+    journal.note(injected.toString());
   }
 
-  private void awaitOk(DatabaseLab cluster, PrintWriter journal) {
+  private void awaitOk(DatabaseLab cluster, FaultJournal journal) {
     List<LabHost> hosts = cluster.lab.hosts();
     Await.until(
         "the status is OK",
@@ -113,26 +106,13 @@ class DatabaseFaultsIT {
   }
 
   /** Makes the copy that the status requests for this host; no other help is given. */
-  private boolean isOk(LabHost host, PrintWriter journal) {
+  private boolean isOk(LabHost host, FaultJournal journal) {
     Shell.Output status = host.command("ha", "status");
     if (status.text().matches("(?s).*ha replica copy \\S+ on " + host.name() + ".*")) {
-      note(journal, "copying to " + host.name() + "\n" + status.text());
+      journal.note("copying to " + host.name() + "\n" + status.text());
       sh(host, "ha replica copy --yes");
       copies++;
     }
     return status.exit() == 0;
-  }
-
-  private static void note(PrintWriter journal, String text) {
-    journal.printf("%1$tT.%1$tL %2$s%n", LocalTime.now(ZoneId.systemDefault()), text);
-  }
-
-  private static void saveLogs(DatabaseLab cluster, Path results) throws IOException {
-    String serverLog = "postgresql/postgresql-" + DatabaseLab.VERSION + "-main.log";
-    for (LabHost host : cluster.lab.hosts()) {
-      Files.writeString(
-          results.resolve(host.name() + ".log"), host.log("ha-log") + host.log("console"));
-      Files.writeString(results.resolve(host.name() + "-postgresql.log"), host.log(serverLog));
-    }
   }
 }

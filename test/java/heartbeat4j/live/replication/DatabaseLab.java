@@ -31,6 +31,9 @@ public final class DatabaseLab implements AutoCloseable {
   public static final String DATA_DIRECTORY = "/var/lib/postgresql/" + VERSION + "/main";
   public static final String CONFIG_DIRECTORY = "/etc/postgresql/" + VERSION + "/main";
 
+  /** The clients send it if the server requests a password. */
+  static final String PASSWORD = "change-me";
+
   /** A rewind flushes every file twice, which has taken a minute on an overloaded machine. */
   private static final Duration RECOVERY_TIME_MAX = Duration.ofMinutes(4);
 
@@ -79,6 +82,7 @@ public final class DatabaseLab implements AutoCloseable {
   public final LabHost bob;
   public final LabHost carol;
   private final Carol role;
+  private Consumer<LabHost> dataNodeBoot = _ -> {};
 
   private DatabaseLab(Carol role) {
     LabSsh.need();
@@ -157,10 +161,18 @@ public final class DatabaseLab implements AutoCloseable {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    if (!dataNodes().contains(host)) {
+    if (dataNodes().contains(host)) {
+      dataNodeBoot.accept(host);
+    } else {
       sh(host, "rm -rf /etc/postgresql; mount -t tmpfs tmpfs /usr/lib/postgresql");
     }
     SystemdIT.install(host);
+  }
+
+  /** Runs the action on each data node now, and again at each boot, before heartbeat starts. */
+  void runAtEachBoot(Consumer<LabHost> action) {
+    dataNodeBoot = dataNodeBoot.andThen(action);
+    dataNodes().forEach(action);
   }
 
   /** Replaces the host's PostgreSQL cluster by a new one; stop heartbeat, then the server. */
@@ -212,8 +224,8 @@ public final class DatabaseLab implements AutoCloseable {
 
   /** Runs a statement from the client in the database "shop", for at most ten seconds. */
   public Shell.Output sql(String address, String statement) {
-    return lab.client()
-        .run("timeout", "10", "psql", "-h", address, "-U", "shop", "-XqAtc", statement, "shop");
+    String login = "host=%s user=shop password=%s dbname=shop".formatted(address, PASSWORD);
+    return lab.client().run("timeout", "10", "psql", "-XqAtc", statement, login);
   }
 
   /** Waits until every host reports OK, so that a failover would lose nothing. */

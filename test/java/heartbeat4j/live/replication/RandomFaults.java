@@ -77,12 +77,17 @@ final class RandomFaults {
 
   /** Injects one fault. It draws again if a fault is impossible now, or a command is refused. */
   Kind injectOne() {
+    return injectOneOf(List.of(Kind.values()));
+  }
+
+  /** As {@link #injectOne}, with these kinds and power cuts. */
+  Kind injectOneOf(List<Kind> kinds) {
     while (true) {
       if (down.size() == cluster.lab.hosts().size()) {
         repairOne();
       }
       // Power cuts are drawn more often, because they cause the failovers that other faults hit.
-      Kind kind = random.nextInt(8) == 0 ? Kind.POWER_CUT : pick(List.of(Kind.values()));
+      Kind kind = random.nextInt(8) == 0 ? Kind.POWER_CUT : pick(kinds);
       LabHost host = pickTarget();
       if (!down.contains(host) && inject(kind, host)) {
         journal.accept(kind + " " + host.name());
@@ -119,6 +124,12 @@ final class RandomFaults {
       case RESTART -> succeeds(host, "systemctl restart --no-block heartbeat");
       case MAINTENANCE -> set(host, "ha maintenance", "ha maintenance --off");
     };
+  }
+
+  /** Cuts the power of this host until a repair boots it. */
+  void cutPower(LabHost host) {
+    cutPower(host, /* wipe= */ false);
+    journal.accept(Kind.POWER_CUT + " " + host.name());
   }
 
   private boolean cutPower(LabHost host, boolean wipe) {

@@ -16,6 +16,7 @@ import java.time.Duration;
  */
 final class ShopSession implements AutoCloseable {
   private static final int PROTOCOL_3 = 3 << 16;
+  private static final int SASL_REQUEST = 10;
 
   /** Shorter than the first retransmission, so that a moved address is found soon. */
   private static final Duration CONNECT_TIMEOUT = Duration.ofMillis(250);
@@ -59,16 +60,45 @@ final class ShopSession implements AutoCloseable {
     socket
         .getOutputStream()
         .write(ByteBuffer.allocate(length).putInt(length).putInt(PROTOCOL_3).put(options).array());
+    if (ByteBuffer.wrap(readAuthentication()).getInt() == SASL_REQUEST) {
+      sendPassword();
+    }
     if (readAnswer() == Answer.ERROR) {
       throw new IOException("the login was refused");
     }
   }
 
+  private byte[] readAuthentication() throws IOException {
+    byte type = input.readByte();
+    byte[] body = new byte[input.readInt() - 4];
+    input.readFully(body);
+    if (type != 'R') {
+      throw new IOException("the login was refused");
+    }
+    return body;
+  }
+
+  private void sendPassword() throws IOException {
+    ScramExchange exchange = new ScramExchange(DatabaseLab.PASSWORD);
+    byte[] mechanism = "SCRAM-SHA-256\0".getBytes(UTF_8);
+    byte[] first = exchange.firstMessage().getBytes(UTF_8);
+    ByteBuffer initial = ByteBuffer.allocate(mechanism.length + 4 + first.length);
+    send('p', initial.put(mechanism).putInt(first.length).put(first).array());
+    byte[] body = readAuthentication();
+    String challenge = new String(body, 4, body.length - 4, UTF_8);
+    send('p', exchange.finalMessage(challenge).getBytes(UTF_8));
+  }
+
+  private void send(char type, byte[] body) throws IOException {
+    ByteBuffer message = ByteBuffer.allocate(5 + body.length);
+    socket
+        .getOutputStream()
+        .write(message.put((byte) type).putInt(4 + body.length).put(body).array());
+  }
+
   /** Waits for the answer without a limit; {@link #close} ends the wait. */
   Answer execute(String statement) throws IOException {
-    byte[] text = (statement + "\0").getBytes(UTF_8);
-    ByteBuffer query = ByteBuffer.allocate(5 + text.length);
-    socket.getOutputStream().write(query.put((byte) 'Q').putInt(4 + text.length).put(text).array());
+    send('Q', (statement + "\0").getBytes(UTF_8));
     return readAnswer();
   }
 
