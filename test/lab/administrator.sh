@@ -44,12 +44,6 @@ revert() {
     reload
 }
 
-# Waits until the server has read its files, and restarts it unless it has applied them all.
-restart_if_pending() {
-    sleep 1
-    [ "$(sql 'select count(*) from pg_settings where pending_restart' 2>/dev/null)" = 0 ] || restart
-}
-
 hide() { mv "$1" "$1.hidden"; }
 
 # An upgrade may have installed the file again.

@@ -19,13 +19,12 @@ enum Mistake {
       Target.REPLICA, "pg_hba", "prepend pg_hba.conf 'host replication all all reject'"),
   LOCAL_PASSWORD(
       Target.ANY, "pg_hba|password", "prepend pg_hba.conf 'local all postgres scram-sha-256'"),
-  OTHER_PORT(
-      Target.REPLICA, "\\bport\\b", "setting 'port = 5433'; restart", "revert; restart_if_pending"),
+  OTHER_PORT(Target.REPLICA, "\\bport\\b", "setting 'port = 5433'; restart", "revert; restart"),
   LOCAL_ADDRESS_ONLY(
       Target.REPLICA,
       "listen",
       "setting 'listen_addresses = localhost'; restart",
-      "revert; restart_if_pending"),
+      "revert; restart"),
   TLS_OFF(Target.REPLICA, "ssl|TLS", "setting 'ssl = off'"),
   READ_ONLY_DEFAULT(Target.REPLICA, "read.only", "setting 'default_transaction_read_only = on'"),
 

@@ -22,6 +22,11 @@ record NamedCommand(Optional<String> node, String text) {
 
   private static final Pattern CONFIRMED = Pattern.compile("ha (replica \\w|apply|node)");
 
+  /** Whether the step consists of a command, with nothing to correct by hand before it. */
+  static boolean suffices(String nextStep) {
+    return in(nextStep).isPresent() && !nextStep.contains(", then ");
+  }
+
   /** Absent if the step names no command that repairs something now. */
   static Optional<NamedCommand> in(String nextStep) {
     String step = nextStep.replace('\n', ' ');
@@ -30,9 +35,7 @@ record NamedCommand(Optional<String> node, String text) {
       return Optional.of(new NamedCommand(Optional.of(shell.group("node")), shell.group("text")));
     }
     Matcher ha = HA.matcher(step);
-    if (step.startsWith("when the primary runs")
-        || !ha.find()
-        || NO_REPAIR.matcher(ha.group("text")).lookingAt()) {
+    if (step.startsWith("when ") || !ha.find() || NO_REPAIR.matcher(ha.group("text")).lookingAt()) {
       return Optional.empty();
     }
     String text = ha.group("text");

@@ -1,6 +1,8 @@
 package heartbeat4j.live.replication;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -25,6 +27,13 @@ class NamedCommandTest {
     assertEquals(
         Optional.of(new NamedCommand(Optional.empty(), "ha online bob")),
         NamedCommand.in("start alice, or run\nha online bob; until then, wait"));
+  }
+
+  @Test
+  void commandSufficesUnlessARepairPrecedesIt() {
+    assertTrue(NamedCommand.suffices("let that session finish, or on bob, run: kill 7"));
+    assertFalse(NamedCommand.suffices("correct the file, then on bob, run: true"));
+    assertFalse(NamedCommand.suffices("free space on bob"));
   }
 
   @Test

@@ -22,8 +22,8 @@ import java.util.regex.Pattern;
 final class Operator {
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
-  /** A failover must get its chance before the dead node is started again. */
-  private static final Duration BOOT_DELAY = Duration.ofSeconds(20);
+  /** The cluster gets this long before a dead node is booted, or a problem counts as lasting. */
+  private static final Duration TRANSITION_TIME = Duration.ofSeconds(20);
 
   /** Longer than the interval of the cluster's slowest check, so that a warning is not stale. */
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(50);
@@ -85,18 +85,26 @@ final class Operator {
 
   /** Takes at most one step, the most specific one; false if it has taken none. */
   private boolean follow(List<Warning> warnings, Duration waited) throws InterruptedException {
+    boolean lasts = waited.compareTo(TRANSITION_TIME) > 0;
     for (Warning warning : warnings) {
-      boolean repaired = undoOne(warning, "repairing", it -> isDescribed(it, warning));
-      boolean ran = runNamedCommand(warning, repaired);
+      boolean repaired =
+          needsManualWork(warning) && undoOne(warning, "repairing", it -> isDescribed(it, warning));
+      boolean early = warning.problem().nextStep().contains("if it lasts") && !lasts;
+      boolean ran = !early && runNamedCommand(warning, repaired);
       if (repaired || ran) {
         return true;
       }
     }
-    if (waited.compareTo(BOOT_DELAY) > 0 && warnings.stream().anyMatch(this::bootNamedHost)) {
+    if (lasts && warnings.stream().anyMatch(this::bootNamedHost)) {
       return true;
     }
     return waited.compareTo(CHECK_INTERVAL) > 0
-        && warnings.stream().anyMatch(this::searchNamedHost);
+        && warnings.stream().filter(Operator::needsManualWork).anyMatch(this::searchNamedHost);
+  }
+
+  /** A repair by hand would hide that a command has no effect. */
+  private static boolean needsManualWork(Warning warning) {
+    return !NamedCommand.suffices(warning.problem().nextStep());
   }
 
   private static boolean isDescribed(Made made, Warning warning) {
@@ -105,7 +113,9 @@ final class Operator {
   }
 
   private static boolean names(String text, LabHost host) {
-    return Pattern.compile("\\b" + host.name() + "\\b").matcher(text).find();
+    return Pattern.compile("\\b(%s|%s)\\b".formatted(host.name(), Pattern.quote(host.address())))
+        .matcher(text)
+        .find();
   }
 
   private boolean undoOne(Warning warning, String verb, Predicate<Made> condition) {
