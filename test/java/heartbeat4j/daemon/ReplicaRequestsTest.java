@@ -15,6 +15,7 @@ import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.status.StatusDocument;
 import heartbeat4j.protocol.replication.model.ReplicationRequest;
 import heartbeat4j.protocol.replication.model.ReplicationRequest.Result;
+import heartbeat4j.protocol.replication.model.UnmetCondition;
 import heartbeat4j.protocol.replication.status.DatabaseFixture;
 import java.util.ArrayList;
 import java.util.List;
@@ -126,5 +127,24 @@ class ReplicaRequestsTest {
         List.of("ha replica copy", "192.0.2.10", "ha replica accept-loss", "192.0.2.10"),
         List.of(copied.subject(), copied.group(), lost.subject(), lost.group()));
     assertEquals(Optional.empty(), CommandEvents.of(new CopyResult(NAME), groups));
+  }
+
+  @Test
+  void standbyOfThePrimaryIsRefusedWhileAnOnlineReplicaCannotTakeOver() {
+    DatabaseFixture cluster = new DatabaseFixture().seenBy(DatabaseFixture.ALICE);
+    assertEquals(Optional.empty(), ReplicaRequests.findStandbyRefusal(cluster.document(), "alice"));
+
+    cluster
+        .unmet(DatabaseFixture.BOB, UnmetCondition.Kind.DISK_FULL, "", "free space")
+        .ineligible(DatabaseFixture.BOB);
+
+    assertTrue(
+        ReplicaRequests.findStandbyRefusal(cluster.document(), "alice")
+            .orElseThrow()
+            .contains("almost full"));
+    assertEquals(Optional.empty(), ReplicaRequests.findStandbyRefusal(cluster.document(), "bob"));
+    assertEquals(
+        Optional.empty(),
+        ReplicaRequests.findStandbyRefusal(cluster.dead(DatabaseFixture.BOB).document(), "alice"));
   }
 }

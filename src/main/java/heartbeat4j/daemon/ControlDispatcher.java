@@ -193,16 +193,24 @@ final class ControlDispatcher implements ControlHandler {
   private void submitSetting(ControlRequest.Administer request, PendingRequest pending) {
     Event.OperatorCommand command = toAdministerCommand(request);
     Consumer<ControlAnswer> reply = answer -> pending.reply(labelTranslator().label(answer));
+    boolean evacuates =
+        request.on()
+            && AdminSetting.Kind.parse(request.kind()).orElseThrow() == AdminSetting.Kind.STANDBY
+            && !context.configuration().databases().isEmpty();
     carryOut(
         pending,
-        engine ->
-            ReplicaRequests.findRefusal(
-                    request, context.configuration().self(), components.replication().views())
-                .ifPresentOrElse(
-                    it -> reply.accept(new ControlAnswer.Refused(it)),
-                    () ->
-                        engine.onOperatorCommand(
-                            context.now(), effects.registerReplyCallback(reply), command)));
+        engine -> {
+          Optional<String> refusal =
+              evacuates
+                  ? ReplicaRequests.findStandbyRefusal(
+                      components.buildStatus(engine), request.target())
+                  : Optional.empty();
+          if (refusal.isPresent()) {
+            reply.accept(new ControlAnswer.Refused(refusal.get()));
+          } else {
+            engine.onOperatorCommand(context.now(), effects.registerReplyCallback(reply), command);
+          }
+        });
   }
 
   /** The core refuses a stale replica for its failing check; the database's reason is added. */

@@ -54,6 +54,11 @@ final class RealReplicationHost implements ReplicationHost {
       }
 
       @Override
+      public List<NodeName> unhealthyPeers(GroupName group) {
+        return engine.unhealthyPeers(group);
+      }
+
+      @Override
       public boolean owns(GroupName group) {
         return engine.owns(group);
       }

@@ -4,14 +4,11 @@ import heartbeat4j.daemon.control.ControlAnswer;
 import heartbeat4j.daemon.control.ControlRequest;
 import heartbeat4j.daemon.control.ControlRequest.CopyResult;
 import heartbeat4j.daemon.replication.ReplicationManager.Reply;
-import heartbeat4j.protocol.model.AdminSetting;
 import heartbeat4j.protocol.model.ControlCharacters;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.status.DatabaseStatus;
 import heartbeat4j.protocol.model.status.StatusDocument;
 import heartbeat4j.protocol.replication.model.ReplicationRequest;
-import heartbeat4j.protocol.replication.model.ReplicationView;
-import heartbeat4j.protocol.replication.status.DatabaseAssessment;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -97,19 +94,38 @@ final class ReplicaRequests {
         Stream.concat(Stream.of(firstLines), Stream.of(text)).filter(it -> !it.isEmpty()).toList());
   }
 
-  /** Refuses the standby of a primary's node while its synchronous replica fails a check. */
-  static Optional<String> findRefusal(
-      ControlRequest.Administer request, NodeName self, List<ReplicationView> views) {
-    if (!request.on()
-        || !AdminSetting.Kind.parse(request.kind())
-            .equals(Optional.of(AdminSetting.Kind.STANDBY))) {
-      return Optional.empty();
+  /**
+   * Refuses the standby of a primary's node if the operator expects a move that would fail: another
+   * data node is online and not in standby, but none can take over.
+   */
+  static Optional<String> findStandbyRefusal(StatusDocument status, String target) {
+    String node =
+        target.isEmpty()
+            ? status.self()
+            : status.findNode(target).map(StatusDocument.Node::name).orElse(target);
+    for (DatabaseStatus database : status.databases()) {
+      boolean serves =
+          database.findMember(node).filter(it -> it.canTakeOver().isEmpty()).isPresent();
+      List<DatabaseStatus.Member> others =
+          database.members().stream()
+              .filter(it -> !it.node().equals(node) && !it.state().is(DatabaseStatus.State.OFFLINE))
+              .filter(it -> status.admin().standbySetting(it.node()).isEmpty())
+              .toList();
+      if (serves
+          && !others.isEmpty()
+          && others.stream().noneMatch(it -> it.canTakeOver().orElse(false))) {
+        String reasons =
+            others.stream()
+                .flatMap(it -> database.describeObstacle(it.node()).stream())
+                .map("; "::concat)
+                .collect(Collectors.joining());
+        return Optional.of(
+            ControlCharacters.toSpaces(
+                "no other node can take %s over now%s; ha replica shows the next step"
+                    .formatted(database.name(), reasons)));
+      }
     }
-    String node = request.target().isEmpty() ? self.text() : request.target();
-    return views.stream()
-        .flatMap(it -> DatabaseAssessment.findObstacleToLeaving(it, node).stream())
-        .map(ControlCharacters::toSpaces)
-        .findFirst();
+    return Optional.empty();
   }
 
   /** Adds to a refusal of the move why the target cannot become primary, if it cannot. */

@@ -130,6 +130,11 @@ final class FakeReplicationHost implements ReplicationHost, CoreState {
   }
 
   @Override
+  public List<NodeName> unhealthyPeers(GroupName group) {
+    return List.of();
+  }
+
+  @Override
   public boolean owns(GroupName group) {
     return false;
   }

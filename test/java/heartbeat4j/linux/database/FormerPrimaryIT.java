@@ -163,7 +163,7 @@ class FormerPrimaryIT extends ServerPair {
     awaitTrue(
         "the replay is idle",
         () -> {
-          progress.sample(bob.cluster());
+          progress.sample(Postmaster.find(bob.cluster()).orElseThrow());
           return progress.isIdle();
         });
     long before = progress.ticks();
@@ -172,7 +172,7 @@ class FormerPrimaryIT extends ServerPair {
     awaitTrue(
         "the replay has worked",
         () -> {
-          progress.sample(bob.cluster());
+          progress.sample(Postmaster.find(bob.cluster()).orElseThrow());
           return progress.ticks() > before;
         });
   }

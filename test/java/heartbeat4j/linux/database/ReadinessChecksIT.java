@@ -39,6 +39,11 @@ class ReadinessChecksIT extends ServerPair {
         "shared_buffers", awaitUnmet(bob, UnmetCondition.Kind.RESTART_WOULD_FAIL).cause());
     bob.done(new DriverOperation.PreparePromotion(Requirement.NOBODY));
 
+    bob.configure("shared_preload_libraries = 'auto_explain, absent'\n");
+    awaitTrue(
+        "the library is named",
+        () -> bob.inspect().readiness().unmet().toString().contains("/absent"));
+
     // A setting that only needs a restart is no error.
     bob.configure("shared_buffers = 20MB\n");
     awaitReady(bob);
@@ -153,20 +158,24 @@ class ReadinessChecksIT extends ServerPair {
         UPDATE pg_collation SET collcollate = 'yy_YY', collctype = 'yy_YY' WHERE collname = 'own'
         """);
     alice.sql("UPDATE pg_database SET datcollate = 'xx_XX' WHERE datname = 'german'");
-    bob.catchUp(alice);
-    reload(bob);
+    // The checks keep their own role.
+    alice.sql("ALTER DATABASE template1 SET role = pg_read_all_stats");
 
-    List<UnmetCondition> unmet =
-        bob.await(it -> it.readiness().unmet().size() == 3).readiness().unmet();
+    assertEquals(
+        "database " + name + " needs the library $libdir/absent; and 2 more",
+        awaitCatalogFaults(3));
 
-    assertEquals("database " + name + " needs the library $libdir/absent", unmet.get(0).cause());
-    assertTrue(unmet.get(1).cause().matches("database german: .*xx_XX.*"), unmet::toString);
-    assertTrue(unmet.get(2).cause().matches("database sorted: .*yy_YY.*"), unmet::toString);
+    alice.sql("DROP DATABASE \"" + name.replace("\"", "\"\"") + "\"");
+    assertTrue(awaitCatalogFaults(2).matches("database german: .*xx_XX.*"));
     alice.sql("DROP DATABASE german");
-    alice.sql("DROP DATABASE sorted");
+    assertTrue(awaitCatalogFaults(1).matches("database sorted: .*yy_YY.*"));
+  }
+
+  private String awaitCatalogFaults(int count) throws IOException {
     bob.catchUp(alice);
     reload(bob);
-    bob.await(it -> it.readiness().unmet().size() == 1);
+    bob.await(it -> it.readiness().catalogFaults().size() == count);
+    return awaitUnmet(bob, UnmetCondition.Kind.DATABASE_UNUSABLE).cause();
   }
 
   @Test
@@ -219,6 +228,11 @@ class ReadinessChecksIT extends ServerPair {
         "# Shop\nhost\tshop shop  192.0.2.0 255.255.255.0 md5\n",
         StandardOpenOption.APPEND);
     awaitTrue("the rules are the same", () -> differences().equals(port));
+
+    bob.configure("default_transaction_read_only = on\n");
+    awaitTrue(
+        "the settings differ",
+        () -> differences().contains(ServerReadiness.Aspect.SESSION_SETTINGS));
   }
 
   @Test

@@ -70,7 +70,7 @@ public final class DatabaseDaemon implements DaemonHost {
       member.configure(group.settingsOf(machine, file, suspended));
     }
     member.setDeadMembers(engine.deadPeers());
-    member.setStandbyMembers(engine.standbyNodes());
+    member.setAvoidedMembers(engine.standbyNodes(), engine.unhealthyPeers(ReplicatedGroup.NAME));
     if (reloaded || !engine.generation().equals(generation)) {
       generation = engine.generation();
       eligibility.ifPresent(it -> reportEligibility(it.eligible(), it.reason()));

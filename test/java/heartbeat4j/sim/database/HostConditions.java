@@ -4,6 +4,7 @@ import heartbeat4j.protocol.replication.model.ServerReadiness;
 import heartbeat4j.protocol.replication.model.UnmetCondition;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
@@ -68,7 +69,10 @@ final class HostConditions {
     add.accept(UnmetCondition.Kind.DATABASE_UNUSABLE, running && lasts(libraryMissingUntil));
     add.accept(UnmetCondition.Kind.PROGRAM_REPLACED, running && programReplaced);
     add.accept(UnmetCondition.Kind.REPLAY_STALLED, replayStalled);
-    return new ServerReadiness(unmet, new TreeMap<>());
+    return new ServerReadiness(
+        unmet,
+        new TreeMap<>(Map.of(ServerReadiness.Aspect.PASSWORD, 1L)),
+        running && lasts(libraryMissingUntil) ? List.of(1) : List.of());
   }
 
   void onServerEnded() {

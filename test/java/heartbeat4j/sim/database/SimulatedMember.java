@@ -44,7 +44,8 @@ public final class SimulatedMember {
   private final Map<Long, Consumer<ReplicationAction.Reply>> requests = new TreeMap<>();
   private ReplicationSettings settings;
   private List<NodeName> deadMembers = List.of();
-  private Set<NodeName> standbyMembers = Set.of();
+  private ReplicationEvent.AvoidedMembersChanged avoidedMembers =
+      ReplicationEvent.AvoidedMembersChanged.NONE;
   private long lastRequest;
   private boolean storing;
   private boolean inspecting;
@@ -115,10 +116,11 @@ public final class SimulatedMember {
     }
   }
 
-  void setStandbyMembers(Set<NodeName> members) {
-    if (!members.equals(standbyMembers)) {
-      standbyMembers = members;
-      step(new ReplicationEvent.StandbyMembersChanged(members));
+  void setAvoidedMembers(Set<NodeName> standby, List<NodeName> unhealthy) {
+    var members = new ReplicationEvent.AvoidedMembersChanged(standby, unhealthy);
+    if (!members.equals(avoidedMembers)) {
+      avoidedMembers = members;
+      step(members);
     }
   }
 

@@ -99,6 +99,18 @@ class TakeoverReadinessTest {
   }
 
   @Test
+  void thatReplicaAlsoTakesOverFromAnUnhealthyNode() {
+    startCluster(1);
+    host(bob).libraryMissingUntil = FOR_EVER;
+    run(3);
+
+    alice.scripts().crash(ReplicatedGroup.NAME, 2, /* forGood= */ true);
+    run(40);
+
+    assertServes(bob);
+  }
+
+  @Test
   void databaseThatWorksOnNeitherNodeDoesNotPreventAMove() {
     startCluster(1);
     host(alice).libraryMissingUntil = FOR_EVER;

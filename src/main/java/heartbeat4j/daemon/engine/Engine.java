@@ -12,6 +12,7 @@ import heartbeat4j.protocol.model.NodeUuid;
 import heartbeat4j.protocol.model.Notice;
 import heartbeat4j.protocol.model.message.Body;
 import heartbeat4j.protocol.model.message.ClientEvent;
+import heartbeat4j.protocol.model.message.HealthPenalty;
 import heartbeat4j.protocol.model.message.Message;
 import heartbeat4j.protocol.model.policy.Check;
 import heartbeat4j.protocol.model.policy.Policy;
@@ -468,6 +469,14 @@ public final class Engine implements EventLoop.Driven {
 
   public Set<NodeName> standbyNodes() {
     return node.standbyNodes();
+  }
+
+  /** The peers that report a failed health check or monitor of the group. */
+  public List<NodeName> unhealthyPeers(GroupName group) {
+    return node.peers().stream()
+        .filter(it -> it.healthReport().penalty().penaltyFor(group) == HealthPenalty.UNHEALTHY)
+        .map(Peer::name)
+        .toList();
   }
 
   /** See {@link Node#owns}. */

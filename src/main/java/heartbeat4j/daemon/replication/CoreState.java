@@ -16,6 +16,8 @@ public interface CoreState {
 
   Set<NodeName> standbyNodes();
 
+  List<NodeName> unhealthyPeers(GroupName group);
+
   /** Whether this node owns the group, and is not giving it up. */
   boolean owns(GroupName group);
 

@@ -56,7 +56,8 @@ final class DatabaseRunner {
   /** What the rules have been told. */
   private List<NodeName> deadMembers = List.of();
 
-  private Set<NodeName> standbyMembers = Set.of();
+  private ReplicationEvent.AvoidedMembersChanged avoidedMembers =
+      ReplicationEvent.AvoidedMembersChanged.NONE;
 
   /** The load, stores and operations that have not ended; inspections change nothing. */
   private int changesInProgress;
@@ -137,10 +138,11 @@ final class DatabaseRunner {
     }
   }
 
-  void setStandbyMembers(Set<NodeName> members) {
-    if (isLoaded() && !members.equals(standbyMembers)) {
-      standbyMembers = members;
-      step(new ReplicationEvent.StandbyMembersChanged(members));
+  void setAvoidedMembers(Set<NodeName> standby, List<NodeName> unhealthy) {
+    var members = new ReplicationEvent.AvoidedMembersChanged(standby, unhealthy);
+    if (isLoaded() && !members.equals(avoidedMembers)) {
+      avoidedMembers = members;
+      step(members);
     }
   }
 

@@ -98,7 +98,7 @@ public final class ReplicationManager implements AutoCloseable {
               || !listed
               || !core.isEnabledAndManaged(runner.database().group(), runner.resource()));
       runner.setDeadMembers(core.deadPeers());
-      runner.setStandbyMembers(core.standbyNodes());
+      runner.setAvoidedMembers(core.standbyNodes(), core.unhealthyPeers(runner.database().group()));
       if (rejoined) {
         runner.reportEligibility();
       }

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -42,8 +43,11 @@ record ArchiveBacklog(PostgresqlCluster cluster) {
       cd "$1"; umask 077; mkdir -p "$2/archive_status"
       for status in archive_status/*.ready; do
         file=$(basename "$status" .ready)
-        if [ -e "$file" ]; then
-          cp --reflink=auto "$file" "$2/"; sync "$2/$file" "$2"
+        if [ -e "$file" ] || [ -e "$2/$file" ]; then
+          if [ ! -e "$file" ]; then :
+          elif [ ${#file} = 24 ] && [ "$(expr "x$file" \\< "x$3")" = 1 ]; then mv "$file" "$2/"
+          else cp --reflink=auto "$file" "$2/"; fi
+          sync "$2/$file" "$2"
           touch "$2/$status"; sync "$2/archive_status" "$2/.."
         fi
         mv "$status" "archive_status/$file.done"
@@ -70,14 +74,33 @@ record ArchiveBacklog(PostgresqlCluster cluster) {
 
   /** Before a stopped primary becomes a replica. With "always", the other nodes archive it too. */
   void save() throws IOException {
-    if (listReady(cluster.walDirectory().resolve("archive_status")).isEmpty()
-        || !setting("archive_mode").equals("on")) {
+    List<String> files = listReady(cluster.walDirectory().resolve("archive_status"));
+    if (files.isEmpty() || !setting("archive_mode").equals("on")) {
       return;
     }
     List<String> command =
-        List.of("sh", "-ec", SAVE, "sh", cluster.walDirectory().toString(), directory().toString());
+        List.of(
+            "sh",
+            "-ec",
+            SAVE,
+            "sh",
+            cluster.walDirectory().toString(),
+            directory().toString(),
+            firstToCopy(files));
+
     ProgramErrors.outputOf(
         "saving the unarchived log", cluster.asOwner(command).run(DataRewind.UNLIMITED));
+  }
+
+  /**
+   * The backlog may have filled the disk. Its oldest segments are then moved, so that the copies
+   * take at most half of the free space. The server keeps those that it needs for a start.
+   */
+  private String firstToCopy(List<String> files) throws IOException {
+    ControlData control = ControlData.require(cluster);
+    long room = cluster.dataDirectory().toFile().getUsableSpace() / 2 / control.segmentBytes();
+    String first = files.get((int) Math.min(Math.max(0, files.size() - room), files.size() - 1));
+    return Collections.min(List.of(first, control.redoSegment()));
   }
 
   /** Archives the files in order, and removes the directory once it is empty. */
@@ -108,7 +131,13 @@ record ArchiveBacklog(PostgresqlCluster cluster) {
   /** As the server does: in the data directory, and with the output in its log. */
   private int run(String template, String file, Duration limit) throws IOException {
     Map<String, String> values =
-        Map.of("%p", directory().resolve(file).toString(), "%f", file, "%%", "%");
+        Map.of(
+            "%p",
+            cluster.dataDirectory().relativize(directory().resolve(file)).toString(),
+            "%f",
+            file,
+            "%%",
+            "%");
     String command =
         Pattern.compile("%[pf%]")
             .matcher(template)
@@ -145,7 +174,7 @@ record ArchiveBacklog(PostgresqlCluster cluster) {
     return Optional.of(
         new UnmetCondition(
             UnmetCondition.Kind.ARCHIVE_BACKLOG,
-            "archive_command has not accepted %d files; see the server's log"
+            "%d files wait for an archive_command that succeeds"
                 .formatted(listReady(statusDirectory()).size()),
             "repair archive_command on %s, or archive the files in %s and delete it"
                 .formatted(self, directory())));

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import heartbeat4j.linux.HelperProcess;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.replication.model.LogPosition;
-import heartbeat4j.protocol.replication.model.ServerReadiness;
 import heartbeat4j.protocol.replication.model.UnmetCondition;
 import java.io.IOException;
 import java.time.Duration;
@@ -25,6 +24,9 @@ final class CatalogCheck {
   /** An idle replica's catalogs do not change, but a file may vanish unnoticed. */
   private static final Duration AGE_MAX = Duration.ofHours(1);
 
+  /** The scan ends after so many, because each is sent to the other members. */
+  private static final int FAULTS_MAX = 16;
+
   private static final Duration TIMEOUT = Duration.ofMinutes(10);
   private static final String OPENING = "opening";
   private static final String MISSING = "missing";
@@ -39,7 +41,8 @@ final class CatalogCheck {
         AND pg_stat_file(file, true) IS NULL
       UNION ALL SELECT 'missing', 'the extension ' || extname FROM pg_extension
       WHERE current_setting('server_version_num')::int < 180000
-        AND pg_stat_file(:'sharedir' || '/extension/' || extname || '.control', true) IS NULL;
+        AND pg_stat_file(:'sharedir' || '/extension/' || extname || '.control', true) IS NULL
+      ORDER BY 2 DESC;
       SELECT format('SELECT ''a'' < ''b'' COLLATE %s', refobjid::regcollation) FROM pg_depend
       WHERE refclassid = 'pg_collation'::regclass
       UNION SELECT format('SELECT ts_lexize(%s, ''a'') IS NULL', oid) FROM pg_ts_dict
@@ -67,17 +70,16 @@ final class CatalogCheck {
   }
 
   /**
-   * Returns the results of the last scan, after a new one if that is due.
+   * Returns the causes that the last scan has found, after a new one if that is due.
    *
    * @param databases their names, as hexadecimal bytes
    * @param position the catalogs may have changed if this has
    */
-  List<UnmetCondition> evaluate(
+  List<String> findFaults(
       PostgresqlCluster cluster,
       Postmaster postmaster,
       List<String> databases,
-      LogPosition position,
-      NodeName self)
+      LogPosition position)
       throws IOException {
     if (last.filter(it -> !isOutdated(it, databases, position)).isEmpty()) {
       long start = System.nanoTime();
@@ -89,13 +91,16 @@ final class CatalogCheck {
       long end = System.nanoTime();
       last = Optional.of(new Scan(databases, position, end, end - start, causes));
     }
+    return last.get().causes;
+  }
+
+  static UnmetCondition describe(List<String> causes, PostgresqlInstance instance, NodeName self) {
+    String more = causes.size() == 1 ? "" : "; and %d more".formatted(causes.size() - 1);
     // A running server does not find a new locale.
     String remedy =
-        "install what is missing, then "
-            + HostChecks.runOn(self, cluster.instance().command("restart"));
-    return last.get().causes.stream()
-        .map(it -> new UnmetCondition(UnmetCondition.Kind.DATABASE_UNUSABLE, it, remedy))
-        .toList();
+        "install what is missing, then " + HostChecks.runOn(self, instance.command("restart"));
+    return new UnmetCondition(
+        UnmetCondition.Kind.DATABASE_UNUSABLE, causes.getFirst() + more, remedy);
   }
 
   private static boolean isOutdated(Scan scan, List<String> databases, LogPosition position) {
@@ -121,7 +126,7 @@ final class CatalogCheck {
       PostgresqlCluster cluster, Postmaster postmaster, List<String> databases) throws IOException {
     List<String> causes = new ArrayList<>();
     List<String> remaining = databases;
-    while (!remaining.isEmpty() && causes.size() < ServerReadiness.UNMET_MAX) {
+    while (!remaining.isEmpty() && causes.size() < FAULTS_MAX) {
       HelperProcess.Result result =
           PsqlSession.runScript(
               cluster, ConnectionStrings.local(postmaster), scriptFor(remaining), TIMEOUT);
@@ -130,17 +135,16 @@ final class CatalogCheck {
         if (row.getFirst().equals(OPENING)) {
           current = Integer.parseInt(row.getLast());
         } else if (row.getFirst().equals(MISSING)) {
-          causes.add("%s needs %s".formatted(describe(remaining.get(current)), row.getLast()));
+          causes.add("%s needs %s".formatted(nameOf(remaining.get(current)), row.getLast()));
         }
       }
       if (result.succeeded()) {
         break;
       }
-      causes.add(
-          describe(remaining.get(current)) + ": " + ProgramErrors.describeWithDetail(result));
+      causes.add(nameOf(remaining.get(current)) + ": " + ProgramErrors.describeWithDetail(result));
       remaining = remaining.subList(current + 1, remaining.size());
     }
-    return causes;
+    return new ArrayList<>(causes.subList(0, Math.min(causes.size(), FAULTS_MAX)));
   }
 
   private static String scriptFor(List<String> databases) {
@@ -155,7 +159,7 @@ final class CatalogCheck {
     return script.toString();
   }
 
-  private static String describe(String database) {
+  private static String nameOf(String database) {
     return "database " + new String(HexFormat.of().parseHex(database), UTF_8);
   }
 }

@@ -53,6 +53,11 @@ final class ClusterProcesses {
    * @param suspended a signal or a debugger has stopped it
    */
   record Entry(long pid, String name, long startTicks, boolean suspended) {
+    // The positions in /proc/PID/stat, after the name.
+    private static final int PARENT = 1;
+    private static final int USER_TICKS = 11;
+    private static final int SYSTEM_TICKS = 12;
+
     static Optional<Entry> of(long pid) throws IOException {
       String stat = read(pid, "stat");
       if (stat.isEmpty()) {
@@ -82,11 +87,16 @@ final class ClusterProcesses {
       }
     }
 
-    /** The fields utime and stime. */
     long cpuTicks() throws IOException {
+      return statField(USER_TICKS) + statField(SYSTEM_TICKS);
+    }
+
+    /** 0 if the process has ended. */
+    private long statField(int index) throws IOException {
       String stat = read(pid, "stat");
-      String[] fields = stat.substring(stat.lastIndexOf(')') + 1).strip().split(" ", 14);
-      return stat.isEmpty() ? 0 : Long.parseLong(fields[11]) + Long.parseLong(fields[12]);
+      return stat.isEmpty()
+          ? 0
+          : Long.parseLong(stat.substring(stat.lastIndexOf(')') + 2).split(" ", index + 2)[index]);
     }
 
     /** False if that is unknown, as without the capability CAP_SYS_PTRACE. */
@@ -131,10 +141,12 @@ final class ClusterProcesses {
     return find(SERVER_NAMES, cluster.dataDirectory());
   }
 
-  static List<Entry> ofServer(PostgresqlCluster cluster, Pattern title) throws IOException {
+  /** Unlike the working directory, the parent is known without the capability CAP_SYS_PTRACE. */
+  static List<Entry> childrenOf(Postmaster postmaster, Pattern title) throws IOException {
     List<Entry> found = new ArrayList<>();
-    for (Entry process : ofServer(cluster)) {
-      if (title.matcher(Entry.read(process.pid, "cmdline").trim()).find()) {
+    for (Entry process : named(SERVER_NAMES)) {
+      if (process.statField(Entry.PARENT) == postmaster.process().pid
+          && title.matcher(Entry.read(process.pid, "cmdline").trim()).find()) {
         found.add(process);
       }
     }
@@ -148,14 +160,21 @@ final class ClusterProcesses {
 
   static List<Entry> find(Set<String> names, Path directory) throws IOException {
     List<Entry> found = new ArrayList<>();
+    for (Entry process : named(names)) {
+      if (process.worksIn(directory, false)) {
+        found.add(process);
+      }
+    }
+    return found;
+  }
+
+  private static List<Entry> named(Set<String> names) throws IOException {
+    List<Entry> found = new ArrayList<>();
     try (DirectoryStream<Path> all = Files.newDirectoryStream(Path.of("/proc"), "[0-9]*")) {
       for (Path path : all) {
-        Optional<Entry> entry = Entry.of(Long.parseLong(String.valueOf(path.getFileName())));
-        if (entry.isPresent()
-            && names.contains(entry.get().name)
-            && entry.get().worksIn(directory, false)) {
-          found.add(entry.get());
-        }
+        Entry.of(Long.parseLong(String.valueOf(path.getFileName())))
+            .filter(it -> names.contains(it.name))
+            .ifPresent(found::add);
       }
     }
     return found;

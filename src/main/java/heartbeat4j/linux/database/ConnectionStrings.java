@@ -20,7 +20,7 @@ final class ConnectionStrings {
           + " -c log_replication_commands=off -c log_min_messages=fatal"
           + " -c log_min_error_statement=panic -c client_min_messages=error"
           + " -c statement_timeout=0 -c idle_session_timeout=0 -c jit=off"
-          + " -c search_path=pg_catalog -c default_transaction_read_only=off"
+          + " -c role=none -c search_path=pg_catalog -c default_transaction_read_only=off"
           + " -c default_transaction_isolation=read\\ committed";
 
   /** A rewind or copy has no time limit, so TCP must detect a source that has lost power. */

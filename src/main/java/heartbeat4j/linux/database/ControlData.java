@@ -68,6 +68,15 @@ record ControlData(Map<String, String> fields) {
     return WalDirectory.parseOffset(fields.getOrDefault("Minimum recovery ending location", ""));
   }
 
+  /** The name of the first segment that a start needs. */
+  String redoSegment() {
+    return fields.getOrDefault("Latest checkpoint's REDO WAL file", "");
+  }
+
+  long segmentBytes() {
+    return Long.parseLong(fields.getOrDefault("Bytes per WAL segment", "16777216"));
+  }
+
   /** The primary's value of a setting, by its label such as {@code max_locks_per_xact}. */
   long setting(String label) {
     return Long.parseLong(fields.getOrDefault(label + " setting", "0"));

@@ -48,7 +48,7 @@ record HostChecks(PostgresqlCluster cluster, NodeName self) {
   }
 
   /** Cheap enough for each inspection. */
-  List<UnmetCondition> findUnmet(Optional<Postmaster> postmaster) throws IOException {
+  List<UnmetCondition> findUnmet(Optional<Postmaster> postmaster, Data data) throws IOException {
     PostgresqlInstance instance = cluster.instance();
     List<UnmetCondition> unmet = new ArrayList<>();
     if (!PathStamp.exists(instance.passwordFile())) {
@@ -70,6 +70,15 @@ record HostChecks(PostgresqlCluster cluster, NodeName self) {
                   : UnmetCondition.Kind.PACKAGE_CHANGING,
               ServerPackage.describeChange(instance),
               "wait until dpkg has finished on " + self));
+    }
+    if (postmaster.isEmpty()
+        && data == Data.REPLICA
+        && !PathStamp.exists(cluster.standbySignal())) {
+      unmet.add(
+          new UnmetCondition(
+              UnmetCondition.Kind.PROMOTION_UNFINISHED,
+              "",
+              "wait for the next start; if it fails, see the server's log on " + self));
     }
     File log = cluster.walDirectory().toFile();
     if (log.getUsableSpace() < LOG_BYTES_MIN && log.getTotalSpace() > 0) {

@@ -55,7 +55,7 @@ record Promotion(PostgresqlCluster cluster, Postmaster postmaster) {
   /** A query can hold up the replay for ever, and a promotion does not end it. */
   void endQueries() throws IOException {
     List<ClusterProcesses.Entry> sessions =
-        ClusterProcesses.ofServer(cluster, ClusterProcesses.ACTIVE_SESSION);
+        ClusterProcesses.childrenOf(postmaster, ClusterProcesses.ACTIVE_SESSION);
     // Tested afterwards, so that the list has no session of the new primary.
     if (PathStamp.exists(cluster.standbySignal())) {
       for (ClusterProcesses.Entry session : sessions) {

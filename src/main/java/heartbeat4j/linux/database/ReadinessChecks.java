@@ -8,13 +8,10 @@ import heartbeat4j.protocol.replication.model.LogPosition;
 import heartbeat4j.protocol.replication.model.ServerReadiness;
 import heartbeat4j.protocol.replication.model.UnmetCondition;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
 
 /**
  * Determines this node's {@link ServerReadiness} for each inspection. Checks that need only a few
@@ -77,16 +74,14 @@ final class ReadinessChecks {
             host.watchedFiles());
     startIfDue(inputs, cluster, state.secured(), members);
 
-    List<UnmetCondition> unmet = new ArrayList<>(host.findUnmet(postmaster));
+    List<UnmetCondition> unmet = new ArrayList<>(host.findUnmet(postmaster, state.data()));
     replay.evaluate(state, session, members.self()).ifPresent(unmet::add);
     // The results for a server that has ended say nothing about its successor.
     Optional<Result> result = latest.filter(it -> it.inputs.server.equals(inputs.server));
     if (result.isEmpty() && answers) {
       unmet.add(new UnmetCondition(UnmetCondition.Kind.NOT_CHECKED, "", "wait a few seconds"));
     }
-    result.ifPresent(it -> unmet.addAll(it.readiness.unmet()));
-    return new ServerReadiness(
-        unmet, result.map(Result::readiness).orElse(ServerReadiness.NONE).checksums());
+    return result.map(Result::readiness).orElse(ServerReadiness.NONE).with(unmet);
   }
 
   private void startIfDue(
@@ -114,6 +109,7 @@ final class ReadinessChecks {
         !last.get().inputs.equals(inputs) && now - seenSince >= SETTLING_TIME.toNanos();
     boolean failing =
         last.get().readiness.has(UnmetCondition.Kind.NO_SESSION)
+            || last.get().readiness.has(UnmetCondition.Kind.NOT_CHECKED)
             || last.get().readiness.has(UnmetCondition.Kind.SETTINGS_NOT_APPLICABLE);
     return changed
         || now - last.get().endedAt >= (failing ? INTERVAL_AFTER_FAILURE : INTERVAL).toNanos();
@@ -124,45 +120,55 @@ final class ReadinessChecks {
       PostgresqlCluster cluster,
       LogPosition position,
       DatabaseDriver.Cluster members) {
-    List<UnmetCondition> unmet = new ArrayList<>();
-    SortedMap<ServerReadiness.Aspect, Long> checksums = new TreeMap<>();
-    Optional<Result> last = latest;
+    ServerReadiness readiness;
     try {
-      new HostChecks(cluster, members.self()).trySettings(inputs.data).ifPresent(unmet::add);
-      if (inputs.server.isPresent()) {
-        SessionCheck.Findings findings =
-            new SessionCheck(cluster, inputs.server.get(), members).run();
-        unmet.addAll(findings.unmet());
-        checksums.putAll(findings.checksums());
-        if (last.filter(it -> it.inputs.equals(inputs)).isEmpty()) {
-          catalogs.invalidate();
-        }
-        // Only a replica must look out for new objects: the primary has needed them to create them.
-        unmet.addAll(
-            catalogs.evaluate(
-                cluster,
-                inputs.server.get(),
-                findings.databases(),
-                inputs.data == Data.REPLICA ? position : LogPosition.NONE,
-                members.self()));
+      readiness = check(inputs, cluster, position, members);
+      if (inputs.server.isPresent() && !inputs.server.equals(Postmaster.find(cluster))) {
+        // A server that is shutting down refuses sessions too.
+        return;
       }
-      // A server that is shutting down refuses sessions too.
-      if (inputs.server.isEmpty() || inputs.server.equals(Postmaster.find(cluster))) {
-        latest =
-            Optional.of(
-                new Result(inputs, System.nanoTime(), new ServerReadiness(unmet, checksums)));
-      }
-    } catch (IOException | UncheckedIOException e) {
+    } catch (IOException | RuntimeException e) {
       // The check's own means have failed, which says nothing about the server.
-      UnmetCondition unknown =
-          new UnmetCondition(
-              UnmetCondition.Kind.NOT_CHECKED,
-              String.valueOf(e.getMessage()),
-              "if it lasts, check the load and the disks of " + members.self());
-      latest =
-          Optional.of(
-              new Result(
-                  inputs, System.nanoTime(), new ServerReadiness(List.of(unknown), checksums)));
+      String remedy = "if it lasts, check the load and the disks of " + members.self();
+      readiness =
+          ServerReadiness.of(
+              List.of(
+                  new UnmetCondition(
+                      UnmetCondition.Kind.NOT_CHECKED, String.valueOf(e.getMessage()), remedy)));
     }
+    latest = Optional.of(new Result(inputs, System.nanoTime(), readiness));
+  }
+
+  private ServerReadiness check(
+      Inputs inputs,
+      PostgresqlCluster cluster,
+      LogPosition position,
+      DatabaseDriver.Cluster members)
+      throws IOException {
+    List<UnmetCondition> unmet = new ArrayList<>();
+    new HostChecks(cluster, members.self()).trySettings(inputs.data).ifPresent(unmet::add);
+    if (inputs.server.isEmpty()) {
+      return ServerReadiness.of(unmet);
+    }
+    SessionCheck.Findings findings = new SessionCheck(cluster, inputs.server.get(), members).run();
+    unmet.addAll(findings.unmet());
+    if (findings.databases().isEmpty()
+        || latest
+            .filter(it -> it.inputs.equals(inputs) && !it.readiness.checksums().isEmpty())
+            .isEmpty()) {
+      catalogs.invalidate();
+    }
+    // Only a replica must look out for new objects: the primary has needed them to create them.
+    List<String> causes =
+        catalogs.findFaults(
+            cluster,
+            inputs.server.get(),
+            findings.databases(),
+            inputs.data == Data.REPLICA ? position : LogPosition.NONE);
+    if (!causes.isEmpty()) {
+      unmet.add(CatalogCheck.describe(causes, cluster.instance(), members.self()));
+    }
+    return new ServerReadiness(
+        unmet, findings.checksums(), causes.stream().map(String::hashCode).toList());
   }
 }

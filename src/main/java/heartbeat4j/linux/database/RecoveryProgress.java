@@ -28,14 +28,16 @@ final class RecoveryProgress {
     equalSamples = 0;
   }
 
-  void sample(PostgresqlCluster cluster) throws IOException {
+  void sample(Postmaster postmaster) throws IOException {
     if (System.nanoTime() - sampledAt < INTERVAL.toNanos()) {
       return;
     }
     sampledAt = System.nanoTime();
     if (replayer.isEmpty() || !replayer.get().isAlive()) {
-      replayer = ClusterProcesses.ofServer(cluster, ClusterProcesses.STARTUP).stream().findFirst();
-      workers = new ArrayList<>(ClusterProcesses.ofServer(cluster, ClusterProcesses.CHECKPOINTER));
+      replayer =
+          ClusterProcesses.childrenOf(postmaster, ClusterProcesses.STARTUP).stream().findFirst();
+      workers =
+          new ArrayList<>(ClusterProcesses.childrenOf(postmaster, ClusterProcesses.CHECKPOINTER));
       replayer.ifPresent(workers::add);
     }
     long before = ticks;

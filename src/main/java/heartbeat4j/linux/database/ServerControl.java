@@ -82,7 +82,7 @@ final class ServerControl {
             .orElseGet(() -> new ShutDown(postmaster.process(), System.nanoTime()));
     shutDown = Optional.of(known);
     return known.age().compareTo(ARCHIVER_WAIT_MAX) >= 0
-        && ClusterProcesses.ofServer(cluster, ClusterProcesses.SENDER).isEmpty();
+        && ClusterProcesses.childrenOf(postmaster, ClusterProcesses.SENDER).isEmpty();
   }
 
   Optional<Postmaster> findLastSeen() throws IOException {
@@ -124,7 +124,7 @@ final class ServerControl {
         String reason =
             launcher.isAlive()
                 ? "its start command has not ended within %d s".formatted(LAUNCH_MAX.toSeconds())
-                : describeFailedStart(instance.logFile(), logStart, launcher);
+                : describeFailedStart(cluster, logStart, launcher);
         cleanUpUnit(instance);
         throw new IOException("PostgreSQL did not start: " + reason);
       }
@@ -186,8 +186,14 @@ final class ServerControl {
     return false;
   }
 
-  private static String describeFailedStart(Path log, long logStart, Process launcher)
-      throws IOException {
+  private static String describeFailedStart(
+      PostgresqlCluster cluster, long logStart, Process launcher) throws IOException {
+    // pg_ctlcluster refuses such a configuration before the server can log anything.
+    HelperProcess.Result settings = cluster.showSetting("port");
+    if (!settings.succeeded()) {
+      return ProgramErrors.describeSettingError(settings);
+    }
+    Path log = cluster.instance().logFile();
     List<String> logLines = List.of();
     if (Files.exists(log) && Files.size(log) > logStart) {
       try (InputStream input = Files.newInputStream(log)) {
@@ -233,12 +239,13 @@ final class ServerControl {
     Optional<ShutDown> archiving = shutDown;
     if (archiving.isPresent()) {
       // A command that is interrupted can leave an incomplete file in the archive.
-      var _ =
-          ClusterProcesses.signalAndWait(
-              List.of(archiving.get().process),
-              ClusterProcesses.SIGCONT,
-              ARCHIVER_GRACE.minus(archiving.get().age()));
+      List<ClusterProcesses.Entry> main = List.of(archiving.get().process);
+      Duration grace = ARCHIVER_GRACE.minus(archiving.get().age());
+      if (!ClusterProcesses.signalAndWait(main, ClusterProcesses.SIGCONT, grace)) {
+        shutDownImmediately(main);
+      }
     }
+
     List<ClusterProcesses.Entry> leftovers = ClusterProcesses.ofServer(cluster);
     while (!leftovers.isEmpty()) {
       if (!ClusterProcesses.signalAndWait(leftovers, ClusterProcesses.SIGQUIT, LEFTOVER_EXIT_MAX)) {
@@ -277,9 +284,13 @@ final class ServerControl {
       }
     }
     postmaster.process().signal(ClusterProcesses.SIGCONT);
-    if (!awaitShutdown(cluster, postmaster)
-        && !ClusterProcesses.signalAndWait(
-            main, ClusterProcesses.SIGQUIT, IMMEDIATE_SHUTDOWN_MAX)) {
+    if (!awaitShutdown(cluster, postmaster)) {
+      shutDownImmediately(main);
+    }
+  }
+
+  private static void shutDownImmediately(List<ClusterProcesses.Entry> main) throws IOException {
+    if (!ClusterProcesses.signalAndWait(main, ClusterProcesses.SIGQUIT, IMMEDIATE_SHUTDOWN_MAX)) {
       ClusterProcesses.kill(main);
     }
   }

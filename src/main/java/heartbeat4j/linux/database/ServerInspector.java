@@ -8,7 +8,6 @@ import heartbeat4j.protocol.replication.model.ServerReadiness;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /** Determines the {@link DatabaseState}. It starts a process only after something has changed. */
 final class ServerInspector {
@@ -42,9 +41,7 @@ final class ServerInspector {
       return new DatabaseState(
               Data.NONE, Activity.STOPPED, "", none, none, "", "", false, Optional.empty())
           .withChecks(
-              new ServerReadiness(
-                  List.of(HostChecks.describeAbsence(instance, members.self())), new TreeMap<>()),
-              0);
+              ServerReadiness.of(List.of(HostChecks.describeAbsence(instance, members.self()))), 0);
     }
     PostgresqlCluster cluster = cachedCluster.get();
     Optional<Postmaster> postmaster = control.find(cluster);
@@ -56,10 +53,10 @@ final class ServerInspector {
             ? inspectRunning(cluster, postmaster.get(), members)
             : inspectStopped(cluster, members);
     boolean caughtUp = state.data() == Data.PRIMARY || state.secured().hasReached(state.logEnd());
-    if (!state.isRunning() || (state.activity() == Activity.READY && caughtUp)) {
+    if (postmaster.isEmpty() || (state.activity() == Activity.READY && caughtUp)) {
       progress.reset();
     } else {
-      progress.sample(cluster);
+      progress.sample(postmaster.orElseThrow());
     }
     return state.withChecks(
         checks.evaluate(cluster, postmaster, state, monitor, members), progress.ticks());

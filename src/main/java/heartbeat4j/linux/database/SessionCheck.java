@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.bouncycastle.crypto.digests.SHA256Digest;
 import org.bouncycastle.crypto.macs.HMac;
 import org.bouncycastle.crypto.params.KeyParameter;
@@ -21,6 +22,8 @@ import org.bouncycastle.crypto.params.KeyParameter;
 record SessionCheck(
     PostgresqlCluster cluster, Postmaster postmaster, DatabaseDriver.Cluster members) {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
+
+  private static final Pattern AUTHENTICATION = Pattern.compile("password|pg_hba|[Aa]uthenti");
 
   /**
    * The first error in the files, and whether a reload would still apply the other settings. A
@@ -57,7 +60,25 @@ record SessionCheck(
           FROM pg_hba_file_rules WHERE type IS NOT NULL;
           SELECT 'ACCESS_RULES', map_name, sys_name, pg_username FROM pg_ident_file_mappings;
           SELECT 'LISTENER', current_setting('port'), current_setting('ssl'),
-            current_setting('listen_addresses') ~ '(^|,)\\s*(\\*|0\\.0\\.0\\.0|::)\\s*(,|$)';
+            CASE WHEN addresses && '{*,0.0.0.0,::}' THEN -1 ELSE cardinality(addresses) END
+          FROM regexp_split_to_array(current_setting('listen_addresses'), '\\s*,\\s*') addresses;
+          WITH files AS (SELECT DISTINCT ON (1) lower(name) AS name, setting FROM pg_file_settings
+            ORDER BY 1, seqno DESC),
+          needed AS (SELECT name, replace(regexp_replace(library, '^([^/]*)$', '$libdir/\\1'),
+              '$libdir', (SELECT setting FROM pg_config WHERE name = 'PKGLIBDIR')) AS file
+            FROM files, regexp_split_to_table(setting, ',') item, btrim(item, ' "') library
+            WHERE name = 'shared_preload_libraries' AND library <> ''
+              AND current_setting('dynamic_library_path') = '$libdir'
+            UNION ALL SELECT name, current_setting(name)
+            FROM unnest('{ssl_cert_file,ssl_key_file}'::text[]) name
+            WHERE EXISTS (SELECT FROM files WHERE name = 'ssl' AND setting ~* '^(on|t|y|1)'))
+          SELECT 'file', name || ' names ' || file || ', which does not exist' FROM needed
+          WHERE pg_stat_file(file, true) IS NULL AND pg_stat_file(file || '.so', true) IS NULL
+          UNION ALL SELECT 'SESSION_SETTINGS', string_agg(translate(
+            coalesce(files.setting, boot_val), ' ', ''), ';' ORDER BY name)
+          FROM pg_settings LEFT JOIN files USING (name) WHERE name IN ('search_path',
+            'default_transaction_read_only', 'shared_preload_libraries',
+            'session_preload_libraries');
           SELECT 'COLLATIONS', oid, pg_database_collation_actual_version(oid) FROM pg_database
           WHERE datcollversion <> pg_database_collation_actual_version(oid) ORDER BY oid;
           """
@@ -79,16 +100,12 @@ record SessionCheck(
         PsqlSession.attempt(
             cluster, ConnectionStrings.local(postmaster), QUERY.formatted(address), TIMEOUT);
     if (!result.succeeded()) {
-      String remedy =
-          "let postgres log in without a password (local all postgres peer), then "
-              + runHere("reload");
       return new Findings(
-          List.of(
-              new UnmetCondition(
-                  UnmetCondition.Kind.NO_SESSION, ProgramErrors.describe("psql", result), remedy)),
+          List.of(describeRefusal(ProgramErrors.describeWithDetail(result))),
           new TreeMap<>(),
           List.of());
     }
+
     List<List<String>> rows = PsqlSession.rowsOf(result.output());
     List<UnmetCondition> unmet = new ArrayList<>();
     for (List<String> row : select(rows, "setting")) {
@@ -101,6 +118,13 @@ record SessionCheck(
               row.get(1),
               "correct pg_hba.conf, then " + runHere("reload")));
     }
+    for (List<String> row : select(rows, "file")) {
+      unmet.add(
+          new UnmetCondition(
+              UnmetCondition.Kind.RESTART_WOULD_FAIL,
+              row.get(1),
+              "install that file or correct the setting, then " + runHere("reload")));
+    }
     for (List<String> row : select(rows, "admitted")) {
       unmet.add(
           HostChecks.notSetUp(
@@ -110,6 +134,15 @@ record SessionCheck(
         unmet,
         computeChecksums(rows),
         select(rows, "database").stream().map(List::getLast).toList());
+  }
+
+  private UnmetCondition describeRefusal(String cause) {
+    String remedy =
+        AUTHENTICATION.matcher(cause).find()
+            ? "let postgres log in without a password (local all postgres peer), then "
+                + runHere("reload")
+            : "remove that cause; if the warning stays, " + runHere("restart");
+    return new UnmetCondition(UnmetCondition.Kind.NO_SESSION, cause, remedy);
   }
 
   /** The error in a row of {@link #SETTINGS_QUERY}, if it makes the server ignore every reload. */

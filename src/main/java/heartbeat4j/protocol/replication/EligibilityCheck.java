@@ -53,8 +53,8 @@ final class EligibilityCheck {
   }
 
   /**
-   * While the primary runs, any move is a planned one, and a condition that would merely spoil the
-   * takeover keeps the group away too. No condition stops a running primary.
+   * While the primary runs on a healthy node, any move is a planned one, and a condition that would
+   * merely spoil the takeover keeps the group away too. No condition stops a running primary.
    */
   private Optional<UnmetCondition> findUnmetCondition(DatabaseState state, boolean starting) {
     if (state.isRunningAsPrimary()) {
@@ -66,7 +66,12 @@ final class EligibilityCheck {
             .register()
             .chosen()
             .map(ReplicationRecord::primary)
-            .filter(it -> !starting && peers.runsAsPrimary(it) && !peers.isDead(it));
+            .filter(
+                it ->
+                    !starting
+                        && peers.runsAsPrimary(it)
+                        && !peers.isDead(it)
+                        && !peers.isUnhealthy(it));
     if (primary.isPresent()) {
       return state.readiness().findObstacleToMoveFrom(peers.readinessOf(primary.get()));
     }

@@ -3,6 +3,7 @@ package heartbeat4j.protocol.replication;
 import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.replication.model.LogPosition;
+import heartbeat4j.protocol.replication.model.ReplicationEvent;
 import heartbeat4j.protocol.replication.model.ReplicationMessage;
 import heartbeat4j.protocol.replication.model.ReplicationRecord;
 import heartbeat4j.protocol.replication.model.ServerCondition;
@@ -10,10 +11,8 @@ import heartbeat4j.protocol.replication.model.ServerReadiness;
 import heartbeat4j.protocol.replication.register.MemberCopies;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 
 /**
  * The other members' recent reports, and the floor: the highest position that some member knows to
@@ -24,7 +23,8 @@ final class PeerReports {
 
   private final SortedMap<NodeName, Received> byMember = new TreeMap<>();
   private List<NodeName> deadMembers = List.of();
-  private Set<NodeName> standbyMembers = new TreeSet<>();
+  private ReplicationEvent.AvoidedMembersChanged avoided =
+      ReplicationEvent.AvoidedMembersChanged.NONE;
   private long floorLineage;
   private LogPosition floor = LogPosition.NONE;
 
@@ -37,12 +37,16 @@ final class PeerReports {
     deadMembers = members;
   }
 
-  void setStandbyMembers(Set<NodeName> members) {
-    standbyMembers = members;
+  void setAvoidedMembers(ReplicationEvent.AvoidedMembersChanged members) {
+    avoided = members;
   }
 
   boolean isInStandby(NodeName member) {
-    return standbyMembers.contains(member);
+    return avoided.standby().contains(member);
+  }
+
+  boolean isUnhealthy(NodeName member) {
+    return avoided.unhealthy().contains(member);
   }
 
   /** Unlike {@link #isOffline}, this does not wait until the member's last report has expired. */

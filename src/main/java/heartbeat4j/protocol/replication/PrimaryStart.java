@@ -77,6 +77,8 @@ final class PrimaryStart implements RequestTask {
       return context.isDue(now, giveUpAt) ? Ending.failed(NO_MAJORITY) : Optional.empty();
     }
     if (server.isBusy()) {
+      // An operation has its own limit. A repeated request for the promotion is no progress.
+      steppedAt = calls.stream().allMatch(it -> it.outcome().isPresent()) ? steppedAt : now;
       return Optional.empty();
     }
     Moment stallsAt = Moment.later(steppedAt, server.progressAt()).plus(LocalServer.STALL_TIME);
@@ -132,9 +134,7 @@ final class PrimaryStart implements RequestTask {
     if (!state.isRunning()) {
       return startServer(now);
     }
-    if (calls.isEmpty() && ReplicaKeeper.needsNewProgram(state)) {
-      runOnce(now, new DriverOperation.Stop());
-    } else if (verified && confirmed.filter(this::namesOnlyThisNode).isPresent()) {
+    if (verified && confirmed.filter(this::namesOnlyThisNode).isPresent()) {
       requestPromotion(now);
     } else if (verified
         && !runOnce(

@@ -158,7 +158,9 @@ final class PrimarySupervisor {
               + (commits.isDisconnected() ? "is disconnected" : "makes no progress"));
     }
     PeerReports peers = context.peers();
-    if (other.filter(it -> peers.isReporting(it) && isReady(it) && !isReady(node)).isPresent()) {
+    if (other
+        .filter(it -> peers.isReporting(it) && isReady(it) && cannotTakeOver(node))
+        .isPresent()) {
       return Optional.of("it is not ready to take over, and %s is".formatted(other.get()));
     }
     return other
@@ -167,9 +169,22 @@ final class PrimarySupervisor {
   }
 
   private boolean isReady(NodeName node) {
-    ServerReadiness own = server.latest().orElseThrow().state().readiness();
+    ServerReadiness readiness = context.peers().readinessOf(node);
     return !context.peers().isInStandby(node)
-        && context.peers().readinessOf(node).findObstacleToMoveFrom(own).isEmpty();
+        && !readiness.has(UnmetCondition.Kind.NOT_CHECKED)
+        && readiness.findObstacleToMoveFrom(ownReadiness()).isEmpty();
+  }
+
+  /** No node can take over during a change of the replica, so a passing condition causes none. */
+  private boolean cannotTakeOver(NodeName node) {
+    ServerReadiness readiness = context.peers().readinessOf(node);
+    return context.peers().isInStandby(node)
+        || readiness.findObstacleTo(UnmetCondition.Impact.PROMOTION).isPresent()
+        || readiness.lacksMoreThan(ownReadiness());
+  }
+
+  private ServerReadiness ownReadiness() {
+    return server.latest().orElseThrow().state().readiness();
   }
 
   private void findReplica(Moment now, DatabaseState state, ReplicationRecord record) {

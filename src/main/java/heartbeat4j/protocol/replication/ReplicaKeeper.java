@@ -103,9 +103,12 @@ final class ReplicaKeeper {
           .ifPresent(it -> withdraw(now, it, observed, record));
     } else if (state.readiness().findObstacleTo(UnmetCondition.Impact.START).isPresent()) {
       reset();
-    } else if (needsNewProgram(state) && context.peers().runsAsPrimary(record.primary())) {
+    } else if (state.readiness().has(UnmetCondition.Kind.PROGRAM_REPLACED)
+        && state.readiness().permitsRestart()
+        && context.peers().runsAsPrimary(record.primary())) {
       restart(now, "its program has been replaced");
-    } else if (state.readiness().permitsRestart() && replay.demandsRestart(observed, record)) {
+    } else if (!state.readiness().has(UnmetCondition.Kind.RESTART_WOULD_FAIL)
+        && replay.demandsRestart(observed, record)) {
       restart(now, "it does not reach the primary's timeline");
 
     } else if (state.streaming() && state.upstream().equals(address)) {
@@ -132,12 +135,6 @@ final class ReplicaKeeper {
           Optional.of(
               context.register().propose(claim.withdrawal(context.self(), context.wallSeconds())));
     }
-  }
-
-  /** Whether a running server should be restarted, so that it runs the installed program. */
-  static boolean needsNewProgram(DatabaseState state) {
-    return state.readiness().has(UnmetCondition.Kind.PROGRAM_REPLACED)
-        && state.readiness().permitsRestart();
   }
 
   /** The next cycle starts the server again. */

@@ -14,11 +14,11 @@ import heartbeat4j.protocol.replication.model.ReplicationRequest.Result;
 import heartbeat4j.protocol.replication.model.ReplicationSettings;
 import heartbeat4j.protocol.replication.model.ReplicationView;
 import heartbeat4j.protocol.replication.model.StoredCopy;
+import heartbeat4j.protocol.replication.model.UnmetCondition;
 import heartbeat4j.protocol.replication.register.Register;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -103,8 +103,8 @@ public final class Replication {
           context.setSettings(settings);
       case ReplicationEvent.DeadMembersChanged(List<NodeName> members) ->
           context.peers().setDeadMembers(members);
-      case ReplicationEvent.StandbyMembersChanged(Set<NodeName> members) ->
-          context.peers().setStandbyMembers(members);
+      case ReplicationEvent.AvoidedMembersChanged members ->
+          context.peers().setAvoidedMembers(members);
       case ReplicationEvent.MessageArrived(NodeName sender, ReplicationMessage message) ->
           onMessage(now, sender, message);
       case ReplicationEvent.StoreFinished(boolean durable) ->
@@ -122,7 +122,9 @@ public final class Replication {
 
   private void onInspected(DatabaseState state) {
     context.server().onInspected(state);
-    if (state.data() != DatabaseState.Data.REPLICA) {
+    // An unfinished promotion may have created the history file of a new timeline.
+    if (state.data() != DatabaseState.Data.REPLICA
+        || state.readiness().has(UnmetCondition.Kind.PROMOTION_UNFINISHED)) {
       context.setClaim(Optional.empty());
     }
   }
@@ -156,7 +158,9 @@ public final class Replication {
     } else if (request instanceof ReplicationRequest.AcceptLoss loss
         && forcedAcceptance.isNeededFor(loss)) {
       forcedAcceptance.begin(id, loss);
-    } else if (active.isPresent() && !isStop && !(request instanceof ReplicationRequest.Start)) {
+    } else if ((active.isPresent() || delayedStop.isPresent())
+        && !isStop
+        && !(request instanceof ReplicationRequest.Start)) {
       reply(id, Result.FAILED, "another operation on the database is in progress");
     } else if (request instanceof ReplicationRequest.Stop stop
         && delayedStop.isEmpty()

@@ -24,7 +24,7 @@ final class ReplicationContext {
   private ReplicationSettings settings;
   private Moment wakeAt = Moment.LONG_AGO;
 
-  /** Set when a start proposes it; cleared once the local data is no longer a replica's. */
+  /** Set when a start proposes it; cleared once a promotion has changed the local data. */
   private Optional<Claim> claim = Optional.empty();
 
   ReplicationContext(

@@ -113,7 +113,8 @@ final class AcceptLossCommand extends RepairCommand {
         "You vouch that:",
         "  - the missing members are off, and not merely cut off from %s;".formatted(self),
         "  - they have no commits that %s lacks, or you give those up;".formatted(self),
-        "  - you will start them only while %s runs and they can reach it.".formatted(self));
+        "  - you will start them only while %s runs and they can reach it,".formatted(self),
+        "    and only with heartbeat 4.5.0 or newer.");
   }
 
   private static List<String> describeLoss(Optional<Roles> record, Member self) {

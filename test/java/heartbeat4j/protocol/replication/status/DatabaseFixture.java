@@ -197,7 +197,7 @@ public final class DatabaseFixture {
         && conditions.get(node) != ServerCondition.NEEDS_COPY;
   }
 
-  public ReplicationView view() {
+  private ReplicationView view() {
     SortedMap<NodeName, Report> reports = new TreeMap<>();
     conditions.keySet().forEach(it -> reports.put(it, reportOf(it)));
     var record =
@@ -244,6 +244,8 @@ public final class DatabaseFixture {
         dataNodes.contains(node) && !emptied.contains(node) ? SECURED : LogPosition.NONE,
         lags,
         new ServerReadiness(
-            unmet.getOrDefault(node, List.of()), checksums.getOrDefault(node, new TreeMap<>())));
+            unmet.getOrDefault(node, List.of()),
+            checksums.getOrDefault(node, new TreeMap<>()),
+            List.of()));
   }
 }

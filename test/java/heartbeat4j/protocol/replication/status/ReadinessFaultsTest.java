@@ -60,20 +60,6 @@ class ReadinessFaultsTest {
   }
 
   @Test
-  void standbyOfThePrimaryIsRefusedWhileItsReplicaIsNotReady() {
-    assertEquals(
-        Optional.empty(), DatabaseAssessment.findObstacleToLeaving(cluster.view(), "alice"));
-
-    cluster.unmet(BOB, Kind.DATABASE_UNUSABLE, "database shop", "install it").ineligible(BOB);
-
-    assertTrue(
-        DatabaseAssessment.findObstacleToLeaving(cluster.view(), "Alice")
-            .orElseThrow()
-            .contains("database shop"));
-    assertEquals(Optional.empty(), DatabaseAssessment.findObstacleToLeaving(cluster.view(), "bob"));
-  }
-
-  @Test
   void differenceWarnsButPreventsNoTakeover() {
     cluster
         .checksum(ALICE, Aspect.ACCESS_RULES, 1)

@@ -95,7 +95,7 @@ class ReplicationCodecTest {
   @Test
   void reportWithoutChecksOrWithThoseOfALaterReleaseIsRead() {
     List<Message.Text> fields = new ArrayList<>(ReplicationCodec.encode(DATABASE, report("")));
-    fields.removeIf(it -> it.name().matches("r_(unmet.|cause.|remedy.|checksums)"));
+    fields.removeIf(it -> it.name().matches("r_(unmet.|cause.|remedy.|checksums|faults)"));
     assertEquals(ServerReadiness.NONE, readinessIn(fields));
 
     fields.add(new Message.Text("r_unmet0", "LATER"));
@@ -104,7 +104,8 @@ class ReplicationCodecTest {
     assertEquals(
         new ServerReadiness(
             List.of(new UnmetCondition(UnmetCondition.Kind.OTHER, "", "")),
-            new TreeMap<>(Map.of(ServerReadiness.Aspect.LISTENER, 2L))),
+            new TreeMap<>(Map.of(ServerReadiness.Aspect.LISTENER, 2L)),
+            List.of()),
         readinessIn(fields));
   }
 
@@ -190,7 +191,8 @@ class ReplicationCodecTest {
                 () -> new UnmetCondition(kinds[random.nextInt(kinds.length)], text(), text()))
             .limit(random.nextInt(3))
             .toList(),
-        checksums);
+        checksums,
+        random.ints(random.nextInt(3)).boxed().toList());
   }
 
   private StoredCopy copy() {

@@ -3,6 +3,7 @@ package heartbeat4j.protocol.replication.model;
 import heartbeat4j.protocol.model.NodeName;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 
 /** An input of the replication rules for one database. */
 public sealed interface ReplicationEvent {
@@ -18,8 +19,17 @@ public sealed interface ReplicationEvent {
     }
   }
 
-  /** The members that an operator has put in standby; at first there are none. */
-  record StandbyMembersChanged(Set<NodeName> members) implements ReplicationEvent {}
+  /**
+   * The members on which the group should not run; at first there are none.
+   *
+   * @param standby those that an operator has put in standby
+   * @param unhealthy the peers on which a health check or a monitor of the group has failed
+   */
+  record AvoidedMembersChanged(Set<NodeName> standby, List<NodeName> unhealthy)
+      implements ReplicationEvent {
+    public static final AvoidedMembersChanged NONE =
+        new AvoidedMembersChanged(new TreeSet<>(), List.of());
+  }
 
   record MessageArrived(NodeName sender, ReplicationMessage message) implements ReplicationEvent {}
 

@@ -6,20 +6,20 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * The result of a data node's checks of itself. The status, planned moves, the choice of the
  * synchronous replica and the start all use it.
  *
- * @param unmet the most severe first; only the first {@link #UNMET_MAX} are kept
- * @param checksums of what must be the same on all data nodes; an aspect is absent while unknown
+ * @param unmet the first one of each kind, and the most severe first
+ * @param checksums of what must be the same on all data nodes; empty until the server is checked
+ * @param catalogFaults a hash of each cause for which a database does not work on the node
  */
-public record ServerReadiness(List<UnmetCondition> unmet, SortedMap<Aspect, Long> checksums) {
+public record ServerReadiness(
+    List<UnmetCondition> unmet, SortedMap<Aspect, Long> checksums, List<Integer> catalogFaults) {
   /** That of a witness, and of a member that runs release 4.4.0. */
-  public static final ServerReadiness NONE = new ServerReadiness(List.of(), new TreeMap<>());
-
-  /** Keeps a report small. Further conditions appear once the first ones are met. */
-  public static final int UNMET_MAX = 4;
+  public static final ServerReadiness NONE = of(List.of());
 
   /** The names are sent to the other members: add, but never rename. */
   public enum Aspect {
@@ -27,16 +27,26 @@ public record ServerReadiness(List<UnmetCondition> unmet, SortedMap<Aspect, Long
     PASSWORD,
     ACCESS_RULES,
     LISTENER,
+    SESSION_SETTINGS,
     COLLATIONS
   }
 
   public ServerReadiness {
-    unmet =
-        unmet.stream()
-            .sorted(Comparator.comparing(UnmetCondition::kind).reversed())
-            .limit(UNMET_MAX)
-            .toList();
+    SortedMap<UnmetCondition.Kind, UnmetCondition> byKind =
+        new TreeMap<>(Comparator.reverseOrder());
+    unmet.forEach(it -> byKind.putIfAbsent(it.kind(), it));
+    unmet = List.copyOf(byKind.values());
     checksums = Collections.unmodifiableSortedMap(new TreeMap<>(checksums));
+    catalogFaults = List.copyOf(catalogFaults);
+  }
+
+  public static ServerReadiness of(List<UnmetCondition> unmet) {
+    return new ServerReadiness(unmet, new TreeMap<>(), List.of());
+  }
+
+  public ServerReadiness with(List<UnmetCondition> more) {
+    return new ServerReadiness(
+        Stream.concat(more.stream(), unmet.stream()).toList(), checksums, catalogFaults);
   }
 
   public boolean has(UnmetCondition.Kind kind) {
@@ -51,17 +61,20 @@ public record ServerReadiness(List<UnmetCondition> unmet, SortedMap<Aspect, Long
   public Optional<UnmetCondition> findObstacleToMoveFrom(ServerReadiness primary) {
     return unmet.stream()
         .filter(it -> it.kind().prevents(UnmetCondition.Impact.PLANNED_MOVE))
-        .filter(it -> it.kind() != UnmetCondition.Kind.DATABASE_UNUSABLE || !primary.hasCause(it))
+        .filter(it -> it.kind() != UnmetCondition.Kind.DATABASE_UNUSABLE || lacksMoreThan(primary))
         .findFirst();
   }
 
-  private boolean hasCause(UnmetCondition condition) {
-    return unmet.stream().anyMatch(it -> it.cause().equals(condition.cause()));
+  /** Whether some database works on the other node, which has been checked, but not on this one. */
+  public boolean lacksMoreThan(ServerReadiness other) {
+    return !other.checksums.isEmpty() && !other.catalogFaults.containsAll(catalogFaults);
   }
 
-  /** Whether a running server would start again if it were stopped. */
+  /** Whether a running server is known to start again if it is stopped. */
   public boolean permitsRestart() {
-    return !has(UnmetCondition.Kind.RESTART_WOULD_FAIL)
+    return !has(UnmetCondition.Kind.NOT_CHECKED)
+        && !has(UnmetCondition.Kind.NO_SESSION)
+        && !has(UnmetCondition.Kind.RESTART_WOULD_FAIL)
         && findObstacleTo(UnmetCondition.Impact.PROMOTION).isEmpty();
   }
 

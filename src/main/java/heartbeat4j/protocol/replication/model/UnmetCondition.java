@@ -27,6 +27,8 @@ public record UnmetCondition(Kind kind, String cause, String remedy) {
     NOT_INSTALLED(Impact.NOTHING, "%s has no server for it"),
     NOT_SET_UP(Impact.NOTHING, "%s has not been set up for replication"),
     ARCHIVE_BACKLOG(Impact.NOTHING, "%s has log that is missing from the archive"),
+    PROMOTION_UNFINISHED(
+        Impact.NOTHING, "the server on %s has ended in the middle of its promotion"),
     /** A kind that a later release has added. */
     OTHER(Impact.NOTHING, "%s fails a check of its server"),
     PROGRAM_REPLACED(Impact.PLANNED_MOVE, "%s runs a server program that has been replaced"),

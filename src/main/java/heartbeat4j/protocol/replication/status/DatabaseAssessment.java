@@ -12,7 +12,6 @@ import heartbeat4j.protocol.replication.model.ReplicationRecord;
 import heartbeat4j.protocol.replication.model.ReplicationView;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeSet;
 
 /** The status and the problems of one database, as one member sees them. */
 public final class DatabaseAssessment {
@@ -24,28 +23,6 @@ public final class DatabaseAssessment {
     facts = new DatabaseFacts(view, context);
     obstacle = context.disabled() ? Optional.empty() : new StartObstacles(facts).find();
     faults = ReplicationFaults.of(facts, obstacle);
-  }
-
-  /** Why a running primary on that node should not be moved to its synchronous replica now. */
-  public static Optional<String> findObstacleToLeaving(ReplicationView view, String node) {
-    DatabaseFacts facts =
-        new DatabaseFacts(
-            view,
-            new DatabaseContext(
-                "",
-                /* disabled= */ false,
-                /* quorate= */ true,
-                view.reports().keySet(),
-                new TreeSet<>(),
-                Long::toString));
-    return view.record()
-        .filter(it -> it.primary().text().equalsIgnoreCase(node) && facts.isPrimaryRunning())
-        .flatMap(ReplicationRecord::replica)
-        .flatMap(replica -> facts.obstacleOf(replica).map(it -> it.describe(replica)))
-        .map(
-            it ->
-                "%s cannot leave %s: %s; ha replica shows the next step"
-                    .formatted(facts.name(), node, it));
   }
 
   /** For an enabled group, there are none only if a failover now would lose no commit. */

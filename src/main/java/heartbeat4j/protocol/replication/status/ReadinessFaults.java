@@ -81,6 +81,13 @@ record ReadinessFaults(DatabaseFacts facts) {
               "port, ssl or listen_addresses admit other clients on %s than on %s"
                   .formatted(node, primary),
               "give both nodes the same settings, and restart PostgreSQL where they have changed");
+      case SESSION_SETTINGS ->
+          difference(
+              "default_transaction_read_only, search_path or the preloaded libraries differ between"
+                  + " "
+                  + nodes,
+              "give both nodes the same settings, and reload or restart PostgreSQL where they have"
+                  + " changed");
       case COLLATIONS ->
           difference(
               nodes

@@ -215,6 +215,9 @@ public final class ReplicationCodec {
     }
 
     fields.add(
+        "faults",
+        readiness.catalogFaults().stream().map(Integer::toHexString).collect(joining(" ")));
+    fields.add(
         "checksums",
         readiness.checksums().entrySet().stream()
             .map(it -> it.getKey().name() + " " + Words.of(it.getValue()))
@@ -252,7 +255,7 @@ public final class ReplicationCodec {
 
   private static ServerReadiness readReadiness(Fields fields) throws MalformedException {
     List<UnmetCondition> unmet = new ArrayList<>();
-    for (int i = 0; i < ServerReadiness.UNMET_MAX && fields.has("unmet" + i); i++) {
+    for (int i = 0; fields.has("unmet" + i); i++) {
       UnmetCondition.Kind kind =
           constantNamed(UnmetCondition.Kind.values(), fields.text("unmet" + i))
               .orElse(UnmetCondition.Kind.OTHER);
@@ -266,7 +269,12 @@ public final class ReplicationCodec {
       long checksum = words.number();
       aspect.ifPresent(it -> checksums.put(it, checksum));
     }
-    return new ServerReadiness(unmet, checksums);
+    List<Integer> faults = new ArrayList<>();
+    Words hashes = fields.words("faults");
+    while (hashes.hasNext()) {
+      faults.add((int) hashes.number());
+    }
+    return new ServerReadiness(unmet, checksums, faults);
   }
 
   /** A later release may report a constant that this one lacks. */
