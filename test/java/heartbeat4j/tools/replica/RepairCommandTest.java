@@ -82,7 +82,8 @@ class RepairCommandTest {
         You vouch that:
           - the missing members are off, and not merely cut off from bob;
           - they have no commits that bob lacks, or you give those up;
-          - you will start them only while bob runs and they can reach it.
+          - you will start them only while bob runs and they can reach it,
+            and only with heartbeat 4.5.0 or newer.
         """;
     assertTrue(output.toString().contains(promise), output::toString);
   }
