@@ -36,17 +36,20 @@ record ArchiveBacklog(PostgresqlCluster cluster) {
 
   /**
    * The directory has the layout of pg_wal, which some archivers examine. A file counts once its
-   * status file exists, and the server's own status changes only after that.
+   * status file exists, and the server's own status changes only after that. The arguments are
+   * pg_wal, the directory, and the first segment that is copied instead of moved.
    */
   private static final String SAVE =
       """
       cd "$1"; umask 077; mkdir -p "$2/archive_status"
       for status in archive_status/*.ready; do
         file=$(basename "$status" .ready)
-        if [ -e "$file" ] || [ -e "$2/$file" ]; then
-          if [ ! -e "$file" ]; then :
-          elif [ ${#file} = 24 ] && [ "$(expr "x$file" \\< "x$3")" = 1 ]; then mv "$file" "$2/"
-          else cp --reflink=auto "$file" "$2/"; fi
+        if [ -e "$file" ] && [ ${#file} = 24 ] && expr "x$file" \\< "x$3" >/dev/null; then
+          mv "$file" "$2/"
+        elif [ -e "$file" ]; then
+          cp --reflink=auto "$file" "$2/"
+        fi
+        if [ -e "$2/$file" ]; then
           sync "$2/$file" "$2"
           touch "$2/$status"; sync "$2/archive_status" "$2/.."
         fi

@@ -72,7 +72,10 @@ final class ReadinessChecks {
             session.loadTime(),
             host.looksWritable(),
             host.watchedFiles());
-    startIfDue(inputs, cluster, state.secured(), members);
+    // No check competes with a start or a promotion.
+    if (answers || !state.isRunning()) {
+      startIfDue(inputs, cluster, state.secured(), members);
+    }
 
     List<UnmetCondition> unmet = new ArrayList<>(host.findUnmet(postmaster, state.data()));
     replay.evaluate(state, session, members.self()).ifPresent(unmet::add);
