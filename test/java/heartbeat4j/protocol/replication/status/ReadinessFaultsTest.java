@@ -60,6 +60,21 @@ class ReadinessFaultsTest {
   }
 
   @Test
+  void waitingCommitsNameTheSettingThatTheirRemedyRefersTo() {
+    cluster
+        .seenBy(ALICE)
+        .report(ALICE, ServerCondition.COMMITS_WAITING, "")
+        .unmet(ALICE, Kind.RELOAD_IGNORED, "a.conf line 2", "correct that setting")
+        .dead(BOB);
+
+    StatusProblem waiting = cluster.document().problems().getFirst();
+
+    assertEquals(Code.COMMITS_WAITING, waiting.code());
+    assertTrue(waiting.text().contains("a.conf line 2"), waiting::text);
+    assertEquals("correct that setting", waiting.nextStep());
+  }
+
+  @Test
   void differenceWarnsButPreventsNoTakeover() {
     cluster
         .checksum(ALICE, Aspect.ACCESS_RULES, 1)

@@ -57,11 +57,12 @@ final class ReplicationFaults {
         // A primary whose settings cannot be changed keeps waiting for its former replica.
         Optional<UnmetCondition> cause =
             facts.readinessOf(node).findObstacleTo(UnmetCondition.Impact.PROMOTION);
-        add(
-            Code.COMMITS_WAITING,
-            node,
-            "commits on %s wait for a replica",
-            cause.map(UnmetCondition::remedy).orElse(nextStep));
+        found.add(
+            new Diagnosis(
+                Code.COMMITS_WAITING,
+                "commits on " + node + " wait for a replica",
+                cause.map(it -> it.describe(node)).orElse(facts.detailOf(node)),
+                cause.map(UnmetCondition::remedy).orElse(nextStep)));
       }
     }
   }
