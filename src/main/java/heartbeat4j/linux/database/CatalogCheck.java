@@ -18,8 +18,15 @@ import java.util.Optional;
  * dictionaries that its catalog names. It loads no library, and keeps no session open.
  */
 final class CatalogCheck {
-  /** Between two periodic scans lies this multiple of a scan's duration, at least. */
+  /**
+   * After a fault or a new database, the next scan waits for this multiple of a scan's duration.
+   */
   private static final int PAUSE_FACTOR = 25;
+
+  /** If only the log has advanced, the next scan waits this long for each further database. */
+  private static final Duration PAUSE_PER_DATABASE = Duration.ofSeconds(10);
+
+  private static final int DATABASES_WITHOUT_PAUSE = 5;
 
   /** An idle replica's catalogs do not change, but a file may vanish unnoticed. */
   private static final Duration AGE_MAX = Duration.ofHours(1);
@@ -105,11 +112,11 @@ final class CatalogCheck {
 
   private static boolean isOutdated(Scan scan, List<String> databases, LogPosition position) {
     long age = System.nanoTime() - scan.endedAt;
-    boolean mayDiffer =
-        !scan.position.equals(position)
-            || !scan.databases.equals(databases)
-            || !scan.causes.isEmpty();
-    return age >= AGE_MAX.toNanos() || (mayDiffer && age >= PAUSE_FACTOR * scan.nanos);
+    boolean urgent = !scan.databases.equals(databases) || !scan.causes.isEmpty();
+    Duration pause = PAUSE_PER_DATABASE.multipliedBy(databases.size() - DATABASES_WITHOUT_PAUSE);
+    return age >= AGE_MAX.toNanos()
+        || (urgent && age >= PAUSE_FACTOR * scan.nanos)
+        || (!scan.position.equals(position) && age >= pause.toNanos());
   }
 
   private static List<String> listDatabases(PostgresqlCluster cluster, Postmaster postmaster)

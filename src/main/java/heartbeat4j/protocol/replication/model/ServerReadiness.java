@@ -3,6 +3,7 @@ package heartbeat4j.protocol.replication.model;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -81,9 +82,9 @@ public record ServerReadiness(
   /** The aspects that both nodes know, and that differ. */
   public List<Aspect> differencesFrom(ServerReadiness other) {
     List<Aspect> different =
-        checksums.keySet().stream()
-            .filter(other.checksums::containsKey)
-            .filter(it -> !checksums.get(it).equals(other.checksums.get(it)))
+        Stream.of(Aspect.values())
+            .filter(it -> checksums.containsKey(it) && other.checksums.containsKey(it))
+            .filter(it -> !Objects.equals(checksums.get(it), other.checksums.get(it)))
             .toList();
     return different.contains(Aspect.PASSWORD) ? List.of(Aspect.PASSWORD) : different;
   }
