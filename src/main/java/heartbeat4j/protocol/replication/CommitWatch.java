@@ -49,7 +49,7 @@ final class CommitWatch {
     // A commit that still waits after its flush uses remote_apply; later flushes do not help it.
     boolean sameCommit = primary.oldestWaiting() != 0 && primary.oldestWaiting() == oldestWaiting;
     boolean progress =
-        sameCommit && flushed >= awaitedOffset ? applied > replayed : reached > flushed;
+        (sameCommit && flushed >= awaitedOffset) ? applied > replayed : reached > flushed;
     oldestWaiting = primary.oldestWaiting();
     awaitedOffset = sameCommit ? awaitedOffset : logEnd;
     replayed = applied;
