@@ -13,6 +13,8 @@ import heartbeat4j.sim.world.Machine;
 import heartbeat4j.sim.world.Time;
 import heartbeat4j.sim.world.World;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.ToLongBiFunction;
 import java.util.stream.Stream;
 
@@ -35,6 +37,9 @@ public final class MajoritySafety {
   private final ActivityHistory history;
   private final ToLongBiFunction<Machine, Machine> silence;
 
+  /** The groups that each daemon has run since their last change of owner, by machine and group. */
+  private final Set<String> kept = new TreeSet<>();
+
   MajoritySafety(World world, ActivityHistory history, ToLongBiFunction<Machine, Machine> silence) {
 
     this.world = world;
@@ -43,7 +48,15 @@ public final class MajoritySafety {
     this.silence = silence;
   }
 
+  /** After a release, an acquisition or the start of a daemon, a start is no longer a restart. */
+  void onOwnershipChanged(Machine machine, GroupName group) {
+    kept.remove(Acquisitions.key(machine, group));
+  }
+
   void onScriptLaunched(Machine machine, GroupName group, Verb verb) {
+    if (machine.scripts().runsAny(group)) {
+      kept.add(Acquisitions.key(machine, group));
+    }
     if (verb != Verb.START || !world.clusterSetup().isMultiNode()) {
       return;
     }
@@ -63,9 +76,14 @@ public final class MajoritySafety {
   }
 
   /** Until then, its monitors still restart the services of a group that it runs. */
-  private static boolean keepsGroupUntilOthersAgree(Machine machine, GroupName group) {
-    return machine.scripts().runsAny(group)
+  private boolean keepsGroupUntilOthersAgree(Machine machine, GroupName group) {
+    return isKept(machine, group)
         && machine.members().lists().stream().anyMatch(it -> it.mayOwnGroups(machine.name()));
+  }
+
+  /** The restart of a group's first resource stops all of them, but the group stays on its node. */
+  private boolean isKept(Machine machine, GroupName group) {
+    return kept.contains(Acquisitions.key(machine, group));
   }
 
   private void requireMajority(Machine machine, GroupName group) {
@@ -93,7 +111,7 @@ public final class MajoritySafety {
   private boolean keepsGroupUnderStoredLists(Machine machine, GroupName group, long limit) {
     List<MemberList> stored = machine.members().lists();
     List<NodeName> reachable = reachable(machine, limit).map(Machine::name).toList();
-    return machine.scripts().runsAny(group)
+    return isKept(machine, group)
         && !stored.isEmpty()
         && stored.stream().allMatch(list -> !list.quorum() || list.isMajority(reachable));
   }

@@ -209,6 +209,7 @@ public final class Verifier {
         stalls.onPeerDeclaredDead(machine, dead.node());
       } else if (change instanceof StateChange.OwnerChanged move) {
         flapHolds.onMoved(machine, move.groups(), move.acquired());
+        move.groups().forEach(it -> majority.onOwnershipChanged(machine, it));
       }
     }
     if (input instanceof Event.PolicyChanged) {
@@ -232,6 +233,7 @@ public final class Verifier {
     repeatedMasters.onDaemonStarted(machine);
     reception.onDaemonStarted(machine);
     history.onDaemonStarted(machine);
+    world.allLines().forEach(it -> majority.onOwnershipChanged(machine, it.name()));
     history.recordDaemonState(machine);
     world.trace(machine.name(), "daemon starts");
   }

@@ -343,6 +343,23 @@ class VerifierTest {
   }
 
   @Test
+  void restartOnAWitnessMayStopTheWholeGroupFirst() {
+    stopGroupOnFutureWitness();
+
+    assertDoesNotThrow(() -> launchScript(carol, Verb.START));
+  }
+
+  @Test
+  void newAcquisitionOfItsFormerGroupByAWitnessIsAViolation() {
+    stopGroupOnFutureWitness();
+    carol.crashDaemon();
+    carol.start();
+    carol.storeMembers(withoutWitness());
+
+    assertViolation("carol is a witness", () -> acquire(carol));
+  }
+
+  @Test
   void restartNeedsNoMajorityOfAListThatIsNotStoredYet() {
     loadFiveNodesOnAlice();
     runFor(9, alice, bob);
@@ -377,6 +394,15 @@ class VerifierTest {
   }
 
   // ---- helpers ----
+
+  private void stopGroupOnFutureWitness() {
+    begin(world(1));
+    carol.storeMembers(withoutWitness());
+    carol.scripts().startGroupByHand(WEB.name());
+    launchScript(carol, Verb.STOP);
+    carol.scripts().stopGroupByHand(WEB.name());
+    endScript(carol);
+  }
 
   /** Restarts alice with two more nodes in ha.cf. It has stored only the list of three nodes. */
   private MemberList loadFiveNodesOnAlice() {
