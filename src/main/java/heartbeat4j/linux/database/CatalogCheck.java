@@ -113,10 +113,10 @@ final class CatalogCheck {
   private static boolean isOutdated(Scan scan, List<String> databases, LogPosition position) {
     long age = System.nanoTime() - scan.endedAt;
     boolean urgent = !scan.databases.equals(databases) || !scan.causes.isEmpty();
-    Duration pause = PAUSE_PER_DATABASE.multipliedBy(databases.size() - DATABASES_WITHOUT_PAUSE);
+    long pause = PAUSE_PER_DATABASE.toNanos() * (databases.size() - DATABASES_WITHOUT_PAUSE);
     return age >= AGE_MAX.toNanos()
         || (urgent && age >= PAUSE_FACTOR * scan.nanos)
-        || (!scan.position.equals(position) && age >= pause.toNanos());
+        || (!scan.position.equals(position) && age >= pause);
   }
 
   private static List<String> listDatabases(PostgresqlCluster cluster, Postmaster postmaster)
