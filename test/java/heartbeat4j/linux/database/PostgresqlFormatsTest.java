@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.linux.FileUser;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.replication.model.DatabaseState;
 import heartbeat4j.protocol.replication.model.DriverOperation.Outcome;
@@ -71,7 +72,8 @@ class PostgresqlFormatsTest {
   }
 
   private PostgresqlConfig config(String text) throws IOException {
-    return PostgresqlConfig.read(Files.writeString(directory.resolve("postgresql.conf"), text));
+    Path file = Files.writeString(directory.resolve("postgresql.conf"), text);
+    return PostgresqlConfig.read(file, new OwnerFiles(FileUser.of(0, 0), OwnerFiles.Places.NONE));
   }
 
   @Test

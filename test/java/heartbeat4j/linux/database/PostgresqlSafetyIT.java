@@ -188,7 +188,8 @@ class PostgresqlSafetyIT {
     bob.done(new Require(Requirement.BLOCKED));
 
     shell("mv %1$s %1$s.saved && ln -s %2$s %1$s".formatted(settings, foreign));
-    assertTrue(bob.failure(new Require(Requirement.BLOCKED)).contains("symbolic link"));
+    assertTrue(
+        bob.failure(new Require(Requirement.BLOCKED)).contains("denied for the server's user"));
     shell("rm %1$s && mv %1$s.saved %1$s".formatted(settings));
 
     bob.configure("data_directory = '%s/data'\n".formatted(foreign));

@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -122,8 +121,7 @@ final class DataCopy {
   }
 
   private void fetch(Source source) throws IOException {
-    Files.createDirectory(staging);
-    cluster.giveToOwner(staging, "rwx------");
+    cluster.files().createDirectory(staging, "rwx------");
     ProgramErrors.outputOf(
         "pg_basebackup",
         cluster
@@ -151,17 +149,17 @@ final class DataCopy {
     // A rename replaces an empty directory.
     if (cluster.data() != Data.NONE || PathStamp.exists(data.resolve("lost+found"))) {
       former = Optional.of(unusedName());
-      Files.move(data, former.get(), StandardCopyOption.ATOMIC_MOVE);
+      cluster.files().rename(data, former.get());
     }
     try {
-      Files.move(staging, data, StandardCopyOption.ATOMIC_MOVE);
+      cluster.files().rename(staging, data);
     } catch (IOException e) {
       if (former.isPresent()) {
-        Files.move(former.get(), data, StandardCopyOption.ATOMIC_MOVE);
+        cluster.files().rename(former.get(), data);
       }
       throw e;
     }
-    PostgresqlCluster.sync(cluster.parentDirectory());
+    cluster.files().sync(cluster.parentDirectory());
     return former;
   }
 
@@ -190,7 +188,7 @@ final class DataCopy {
       List<String> command =
           List.of("find", staging.toString(), "-xdev", "-mindepth", "1", "-delete");
       ProgramErrors.outputOf("find", cluster.asOwner(command).run(DataRewind.UNLIMITED));
-      Files.delete(staging);
+      cluster.files().delete(staging);
     }
   }
 }

@@ -203,7 +203,7 @@ final class DataRewind {
     } finally {
       readOnly.putBack();
     }
-    Matcher first = FIRST_SEGMENT.matcher(PostgresqlCluster.read(cluster.backupLabel()).orElse(""));
+    Matcher first = FIRST_SEGMENT.matcher(cluster.read(cluster.backupLabel()).orElse(""));
     makeReplica(source, self);
     if (first.find() && !PathStamp.exists(cluster.walDirectory().resolve(first.group(1)))) {
       return new Outcome.NeedsCopy("the rewound data needs the removed segment " + first.group(1));

@@ -87,8 +87,8 @@ final class ManagedSettings {
     try {
       cluster.prepareWrite(file, HEADER, PostgresqlCluster.PUBLIC_MODE);
     } finally {
-      Files.deleteIfExists(PostgresqlCluster.preparedPath(file));
-      Files.deleteIfExists(DurableFile.temporaryPath(file));
+      cluster.files().delete(PostgresqlCluster.preparedPath(file));
+      cluster.files().delete(DurableFile.temporaryPath(file));
     }
     Path requirement = directory().resolve(SYNCHRONOUS);
     if (PathStamp.exists(requirement) && !Files.isWritable(requirement)) {
@@ -99,6 +99,9 @@ final class ManagedSettings {
   /** Why the operator's files would defeat the requirement or, on a replica, a promotion. */
   Optional<String> findConflict(boolean replica) {
     PostgresqlConfig config = cluster.config();
+    if (!config.defects().isEmpty()) {
+      return Optional.of(config.defects().getFirst());
+    }
     if (!config.includes(directory())) {
       return Optional.of(describeMissingInclude());
     }
@@ -139,9 +142,7 @@ final class ManagedSettings {
     RECOVERY_TARGETS.forEach(name -> defaults.put(name, ""));
     defaults.put(ReplicaTimeline.SETTING, "latest");
     removeOverrides(defaults.keySet());
-    PostgresqlConfig operators =
-        PostgresqlConfig.read(cluster.instance().configFile())
-            .without(directory().resolve(UPSTREAM));
+    PostgresqlConfig operators = cluster.readConfig().without(directory().resolve(UPSTREAM));
     defaults.keySet().removeIf(name -> operators.find(name).isEmpty());
     return defaults;
   }
@@ -161,7 +162,7 @@ final class ManagedSettings {
   /** Changes the timeline that {@link #follow} keeps; without one, a replica follows the newest. */
   void setTimeline(Optional<Long> timeline) throws IOException {
     Path file = directory().resolve(UPSTREAM);
-    PostgresqlConfig config = PostgresqlConfig.read(cluster.instance().configFile());
+    PostgresqlConfig config = cluster.readConfig();
     Map<String, String> settings = new LinkedHashMap<>();
     config.assignments().stream()
         .filter(it -> it.file().equals(file))
@@ -195,7 +196,7 @@ final class ManagedSettings {
    * Returns whether one has risen, which takes effect at the next start.
    */
   boolean raiseLimits(ControlData control) throws IOException {
-    PostgresqlConfig config = PostgresqlConfig.read(cluster.instance().configFile());
+    PostgresqlConfig config = cluster.readConfig();
     PostgresqlConfig operators = config.without(directory().resolve(LIMITS));
     Map<String, String> settings = new LinkedHashMap<>();
     boolean risen = false;
@@ -230,7 +231,7 @@ final class ManagedSettings {
 
   private void storeLimits(Map<String, String> settings) throws IOException {
     if (settings.isEmpty()) {
-      Files.deleteIfExists(directory().resolve(LIMITS));
+      cluster.files().delete(directory().resolve(LIMITS));
     } else {
       write(LIMITS, settings);
     }
@@ -242,15 +243,16 @@ final class ManagedSettings {
   void write(String fileName, Map<String, String> settings) throws IOException {
     Path file = directory().resolve(fileName);
     String text = format(settings);
-    if (PostgresqlCluster.read(file).equals(Optional.of(text))) {
+    if (cluster.read(file).equals(Optional.of(text))) {
       // A server can thus start on a full disk. A former attempt may have failed at its last step.
-      PostgresqlCluster.sync(directory());
+      cluster.files().sync(directory());
     } else {
       cluster.write(file, text, PostgresqlCluster.PUBLIC_MODE);
     }
 
     removeOverrides(settings.keySet());
-    PostgresqlConfig config = PostgresqlConfig.read(cluster.instance().configFile());
+    PostgresqlConfig config = cluster.readConfig();
+    config.requireComplete();
     if (!config.includes(file)) {
       throw new IOException(describeMissingInclude());
     }
@@ -277,7 +279,7 @@ final class ManagedSettings {
 
   private void removeOverrides(Set<String> names) throws IOException {
     Path file = cluster.dataDirectory().resolve(PostgresqlConfig.AUTO_FILE);
-    List<String> lines = PostgresqlCluster.read(file).orElse("").lines().toList();
+    List<String> lines = cluster.read(file).orElse("").lines().toList();
     List<String> kept =
         lines.stream()
             .filter(

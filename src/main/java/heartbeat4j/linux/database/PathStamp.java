@@ -4,17 +4,17 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
+import java.util.Map;
 
 /** The identity, time and size of a file or directory, by which a change is detected. */
-record PathStamp(Path path, List<Object> attributes) {
+record PathStamp(Path path, Map<String, Object> attributes) {
   static PathStamp of(Path path) throws IOException {
     try {
-      BasicFileAttributes file = Files.readAttributes(path, BasicFileAttributes.class);
-      return new PathStamp(path, List.of(file.fileKey(), file.lastModifiedTime(), file.size()));
+      // Unlike the time of the last write, ctime also shows a change of the permissions.
+      return new PathStamp(path, Files.readAttributes(path, "unix:fileKey,ctime,size"));
     } catch (NoSuchFileException _) {
-      return new PathStamp(path, List.of());
+      return new PathStamp(path, Map.of());
     }
   }
 

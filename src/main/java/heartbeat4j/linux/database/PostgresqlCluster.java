@@ -1,23 +1,17 @@
 package heartbeat4j.linux.database;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 import heartbeat4j.linux.DurableFile;
+import heartbeat4j.linux.FileUser;
 import heartbeat4j.linux.HelperProcess;
 import heartbeat4j.protocol.replication.model.DatabaseState.Data;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.SecureDirectoryStream;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFileAttributeView;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +19,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * A configured cluster: its files, and the means to act as its owner.
@@ -33,11 +26,7 @@ import java.util.stream.Stream;
  * @param dataDirectory without symbolic links; it need not exist
  */
 record PostgresqlCluster(
-    PostgresqlInstance instance,
-    PostgresqlConfig config,
-    Path dataDirectory,
-    int userId,
-    int groupId) {
+    PostgresqlInstance instance, PostgresqlConfig config, Path dataDirectory, FileUser owner) {
   static final String PUBLIC_MODE = "rw-r--r--";
   static final String PRIVATE_MODE = "rw-------";
 
@@ -52,6 +41,7 @@ record PostgresqlCluster(
   /** DB_SHUTDOWNED and DB_SHUTDOWNED_IN_RECOVERY. */
   private static final Set<Integer> SHUT_DOWN_STATES = Set.of(1, 2);
 
+  private static final int NOBODY = 65534;
   private static final Duration SHOW_TIMEOUT = Duration.ofSeconds(20);
 
   /** Empty if PostgreSQL is not installed, or the cluster has no configuration. */
@@ -59,38 +49,64 @@ record PostgresqlCluster(
     if (!instance.isInstalled() || !PathStamp.exists(instance.configFile())) {
       return Optional.empty();
     }
-    PostgresqlConfig config = PostgresqlConfig.read(instance.configFile());
+    FileUser reader =
+        findOwner(instance.configDirectory(), instance.configFile(), Path.of("/var/lib/postgresql"))
+            .orElseGet(() -> FileUser.of(NOBODY, NOBODY));
+    PostgresqlCluster cluster = load(instance, reader);
+    return Optional.of(cluster.owner.equals(reader) ? cluster : load(instance, cluster.owner));
+  }
+
+  /** The owner is known only from the configuration, so the reader is a guess at first. */
+  private static PostgresqlCluster load(PostgresqlInstance instance, FileUser reader)
+      throws IOException {
+    PostgresqlConfig config = readConfig(instance, reader);
     Path data =
         config
             .value("data_directory")
             .map(Path::of)
             .filter(it -> it.isAbsolute() && it.getNameCount() > 0)
             .orElseThrow(() -> new IOException(instance.configFile() + " has no data_directory"));
-    boolean exists = PathStamp.exists(data);
-    Map<String, Object> owner =
-        Files.readAttributes(exists ? data : instance.configFile(), "unix:uid,gid");
-    if (owner.get("uid").equals(0)) {
-      // An empty directory that the operator has created, or an unused mount point.
-      owner = Files.readAttributes(instance.configFile(), "unix:uid,gid");
-    }
-    if (owner.get("uid").equals(0)) {
-      throw new IOException("cluster " + instance + " belongs to root, which PostgreSQL refuses");
-    }
+    // Root may own an empty directory that the operator has created, or an unused mount point.
+    FileUser owner =
+        findOwner(data, instance.configFile())
+            .orElseThrow(
+                () ->
+                    new IOException(
+                        "cluster " + instance + " belongs to root, which PostgreSQL refuses"));
     // Otherwise the configuration's owner could choose as whom the programs run.
     List<Object> configOwners =
         List.of(
             Files.getAttribute(instance.configFile(), "unix:uid"),
             Files.getAttribute(instance.configDirectory(), "unix:uid"));
-    if (!configOwners.contains(0) && !configOwners.contains(owner.get("uid"))) {
+    if (!configOwners.contains(0) && !configOwners.contains(owner.userId())) {
       throw new IOException(data + " and " + instance.configFile() + " have different owners");
     }
-    return Optional.of(
-        new PostgresqlCluster(
-            instance,
-            config,
-            exists ? data.toRealPath() : data,
-            (Integer) owner.get("uid"),
-            (Integer) owner.get("gid")));
+    return new PostgresqlCluster(
+        instance, config, PathStamp.exists(data) ? data.toRealPath() : data, owner);
+  }
+
+  /** The owner of the first path that exists and is not root's. */
+  private static Optional<FileUser> findOwner(Path... paths) throws IOException {
+    for (Path path : paths) {
+      if (PathStamp.exists(path)) {
+        Map<String, Object> ids = Files.readAttributes(path, "unix:uid,gid");
+        if (!ids.get("uid").equals(0)) {
+          return Optional.of(FileUser.of((Integer) ids.get("uid"), (Integer) ids.get("gid")));
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static PostgresqlConfig readConfig(PostgresqlInstance instance, FileUser reader)
+      throws IOException {
+    return PostgresqlConfig.read(
+        instance.configFile(), new OwnerFiles(reader, instance::isInConfigDirectory));
+  }
+
+  /** The present configuration, which may differ from {@link #config}. */
+  PostgresqlConfig readConfig() throws IOException {
+    return readConfig(instance, owner);
   }
 
   static PostgresqlCluster require(PostgresqlInstance instance) throws IOException {
@@ -179,12 +195,10 @@ record PostgresqlCluster(
         && states.contains(header.getInt(CONTROL_STATE_OFFSET));
   }
 
+  /** Root may own the empty directory. */
   private boolean isEmpty() throws IOException {
-    try (Stream<Path> files = Files.list(dataDirectory)) {
-      return files.allMatch(it -> it.endsWith("lost+found"));
-    } catch (NoSuchFileException _) {
-      return true;
-    }
+    return files().list(dataDirectory, dataDirectory::equals).stream()
+        .allMatch(it -> it.endsWith("lost+found"));
   }
 
   /** The first field of the control file in every version; empty without that file. */
@@ -194,9 +208,11 @@ record PostgresqlCluster(
   }
 
   private ByteBuffer readControlHeader() throws IOException {
-    try (InputStream file = Files.newInputStream(controlFile())) {
-      return ByteBuffer.wrap(file.readNBytes(CONTROL_HEADER_BYTES)).order(ByteOrder.nativeOrder());
-    } catch (NoSuchFileException _) {
+    try {
+      return ByteBuffer.wrap(files().readPart(controlFile(), 0, CONTROL_HEADER_BYTES))
+          .order(ByteOrder.nativeOrder());
+    } catch (AccessDeniedException _) {
+      // The data counts as damaged, because pg_controldata is refused as well.
       return ByteBuffer.allocate(0);
     }
   }
@@ -226,64 +242,51 @@ record PostgresqlCluster(
   /** The working directory lets {@link ClusterProcesses} recognise the process. */
   HelperProcess asOwner(List<String> command) {
     List<String> words = new ArrayList<>();
-    words.addAll(List.of("setpriv", "--reuid=" + userId, "--regid=" + groupId, "--init-groups"));
+    words.addAll(
+        List.of(
+            "setpriv", "--reuid=" + owner.userId(), "--regid=" + owner.groupId(), "--init-groups"));
     words.addAll(List.of("env", "-i", "-C", instance.configDirectory().toString()));
     words.addAll(List.of("LC_ALL=C", "PATH=/usr/bin:/bin"));
     words.addAll(command);
     return HelperProcess.of(words);
   }
 
+  /** The only way to the contents of the cluster's files and directories. */
+  OwnerFiles files() {
+    return new OwnerFiles(owner, it -> instance.isInConfigDirectory(it) || isNextToOwnData(it));
+  }
+
   /**
-   * Replaces a file atomically and durably, for the owner. Each character stands for one byte. The
-   * owner can write to these directories, so no symbolic link is followed.
+   * Whether this is the data directory or a {@link #sibling}. The owner chooses that path, so it
+   * counts only if the owner has the directory, or the copy that is about to replace it.
    */
+  private boolean isNextToOwnData(Path realPath) throws IOException {
+    String name = String.valueOf(dataDirectory.getFileName());
+    return (realPath.getFileName() + ".").startsWith(name + ".")
+        && (owns(realPath.resolveSibling(name))
+            || owns(realPath.resolveSibling(name + ".copying")));
+  }
+
+  /** Replaces a file atomically and durably. Each character stands for one byte. */
   void write(Path file, String content, String mode) throws IOException {
     replace(file, content, mode);
-    sync(Objects.requireNonNull(file.getParent()));
+    files().sync(Objects.requireNonNull(file.getParent()));
   }
 
   /** As {@link #write}, but a power failure may undo it. */
   void replace(Path file, String content, String mode) throws IOException {
-    Path parent = Objects.requireNonNull(file.getParent());
-    try (SecureDirectoryStream<Path> directory = OwnerDirectories.open(this, parent)) {
-      if (!isPrepared(file, content)) {
-        prepareWrite(file, content, mode);
-      }
-      directory.move(parent.relativize(preparedPath(file)), directory, parent.relativize(file));
+    if (!read(preparedPath(file)).equals(Optional.of(content))) {
+      prepareWrite(file, content, mode);
     }
-  }
-
-  private static boolean isPrepared(Path file, String content) throws IOException {
-    Path prepared = preparedPath(file);
-    return Files.isRegularFile(prepared, NOFOLLOW_LINKS)
-        && read(prepared).equals(Optional.of(content));
+    files().rename(preparedPath(file), file);
   }
 
   /** Does the part of a write that needs free space. A later write of that content only renames. */
   void prepareWrite(Path file, String content, String mode) throws IOException {
-    Path parent = Objects.requireNonNull(file.getParent());
     Path temporary = DurableFile.temporaryPath(file);
-    Path temporaryName = parent.relativize(temporary);
-    try (SecureDirectoryStream<Path> directory = OwnerDirectories.open(this, parent)) {
-      if (Files.exists(temporary, NOFOLLOW_LINKS)) {
-        directory.deleteFile(temporaryName);
-      }
-      try (FileChannel channel =
-          (FileChannel)
-              directory.newByteChannel(
-                  temporaryName,
-                  Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-                  PosixFilePermissions.asFileAttribute(
-                      PosixFilePermissions.fromString(PRIVATE_MODE)))) {
-        ByteBuffer bytes = ISO_8859_1.encode(content);
-        while (bytes.hasRemaining()) {
-          channel.write(bytes);
-        }
-        giveToOwner(temporary, mode);
-        channel.force(true);
-      }
-      directory.move(temporaryName, directory, parent.relativize(preparedPath(file)));
-    }
+    files().delete(temporary);
+    files().create(temporary, content, mode);
+    files().rename(temporary, preparedPath(file));
   }
 
   /** Only a complete and flushed file gets this name. */
@@ -292,24 +295,14 @@ record PostgresqlCluster(
   }
 
   /** The counterpart of {@link #write}; empty if the file does not exist. */
-  static Optional<String> read(Path file) throws IOException {
-    try (InputStream input = Files.newInputStream(file, NOFOLLOW_LINKS)) {
-      return Optional.of(new String(input.readAllBytes(), ISO_8859_1));
-    } catch (NoSuchFileException _) {
-      return Optional.empty();
-    }
+  Optional<String> read(Path file) throws IOException {
+    return files().read(file);
   }
 
   /** False if the path does not exist. */
   boolean owns(Path path) throws IOException {
-    return PathStamp.exists(path) && Files.getAttribute(path, "unix:uid").equals(userId);
-  }
-
-  void giveToOwner(Path path, String mode) throws IOException {
-    Files.getFileAttributeView(path, PosixFileAttributeView.class, NOFOLLOW_LINKS)
-        .setPermissions(PosixFilePermissions.fromString(mode));
-    Files.setAttribute(path, "unix:gid", groupId, NOFOLLOW_LINKS);
-    Files.setAttribute(path, "unix:uid", userId, NOFOLLOW_LINKS);
+    return PathStamp.exists(path)
+        && Files.getAttribute(path, "unix:uid", NOFOLLOW_LINKS).equals(owner.userId());
   }
 
   void createStandbySignal() throws IOException {
@@ -318,24 +311,17 @@ record PostgresqlCluster(
     }
   }
 
-  /** It belongs to root, because the directory around the data may do so too. */
   void createRewindMarker() throws IOException {
-    Files.writeString(
-        rewindMarker(),
-        "The data is unusable, because pg_rewind has not finished.\n",
-        StandardOpenOption.CREATE_NEW,
-        StandardOpenOption.SYNC);
-    sync(parentDirectory());
+    files()
+        .create(
+            rewindMarker(),
+            "The data is unusable, because pg_rewind has not finished.\n",
+            PUBLIC_MODE);
+    files().sync(parentDirectory());
   }
 
   void removeRewindMarker() throws IOException {
-    Files.deleteIfExists(rewindMarker());
-    sync(parentDirectory());
-  }
-
-  static void sync(Path path) throws IOException {
-    try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
-      channel.force(true);
-    }
+    files().delete(rewindMarker());
+    files().sync(parentDirectory());
   }
 }

@@ -1,29 +1,40 @@
 package heartbeat4j.linux.database;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * The settings in a cluster's configuration files, in the order in which the server reads them.
  *
  * @param stamps of every file and directory that was read
+ * @param defects why includes were left out. They do not fail the reading, because a running server
+ *     must still be inspected and stopped.
  */
-record PostgresqlConfig(List<Assignment> assignments, List<PathStamp> stamps) {
+record PostgresqlConfig(
+    List<Assignment> assignments, List<PathStamp> stamps, List<String> defects) {
   /** The file in the data directory that ALTER SYSTEM writes; it is read last. */
   static final String AUTO_FILE = "postgresql.auto.conf";
 
   /** The server refuses deeper includes; here they are ignored. */
   private static final int DEPTH_MAX = 10;
+
+  /** What follows these totals of all files is a defect. */
+  private static final int FILES_MAX = 1000;
+
+  private static final int ASSIGNMENTS_MAX = 20_000;
+  private static final int BYTES_MAX = 2 << 20;
 
   private static final Pattern LINE =
       Pattern.compile(
@@ -32,55 +43,95 @@ record PostgresqlConfig(List<Assignment> assignments, List<PathStamp> stamps) {
   /** One line of a file; the name is in lower case, and the value has no quotation marks. */
   record Assignment(String name, String value, Path file) {}
 
-  static PostgresqlConfig read(Path file) throws IOException {
-    PostgresqlConfig config = new PostgresqlConfig(new ArrayList<>(), new ArrayList<>());
-    config.include(file, 0);
+  static PostgresqlConfig read(Path file, OwnerFiles files) throws IOException {
+    Reader reader = new Reader(files);
+    PostgresqlConfig config = reader.config;
+    config.stamps.add(PathStamp.of(file));
+    // An edit as root can take the file from the owner, and nothing else says where the data is.
+    reader.parse(file, files.read(file, files.rootPlaces()).orElse(""), 0);
     Optional<String> dataDirectory = config.value("data_directory");
     if (dataDirectory.isPresent()) {
-      config.include(Path.of(dataDirectory.get(), AUTO_FILE), 0);
+      reader.include(Path.of(dataDirectory.get(), AUTO_FILE), /* directory= */ false, 0);
     }
-    return new PostgresqlConfig(List.copyOf(config.assignments), List.copyOf(config.stamps));
+    return new PostgresqlConfig(
+        List.copyOf(config.assignments), List.copyOf(config.stamps), List.copyOf(config.defects));
   }
 
-  private void include(Path file, int depth) throws IOException {
-    if (depth > DEPTH_MAX || !stamp(file)) {
-      return;
-    }
-    for (String line : new String(Files.readAllBytes(file), UTF_8).lines().toList()) {
-      Optional<Assignment> parsed = parseLine(line, file);
-      if (parsed.isEmpty()) {
-        continue;
-      }
-      Assignment assignment = parsed.get();
-      switch (assignment.name) {
-        case "include", "include_if_exists" ->
-            include(file.resolveSibling(assignment.value).normalize(), depth + 1);
-        case "include_dir" ->
-            includeDirectory(file.resolveSibling(assignment.value).normalize(), depth + 1);
-        default -> assignments.add(assignment);
-      }
-    }
-  }
+  /** Collects a configuration within the limits. */
+  private static final class Reader {
+    private final PostgresqlConfig config =
+        new PostgresqlConfig(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+    private final OwnerFiles files;
+    private long bytes;
 
-  private void includeDirectory(Path directory, int depth) throws IOException {
-    if (!stamp(directory)) {
-      return;
+    Reader(OwnerFiles files) {
+      this.files = files;
     }
-    try (Stream<Path> files = Files.list(directory)) {
-      for (Path file : files.sorted().toList()) {
-        String name = String.valueOf(file.getFileName());
-        if (name.endsWith(".conf") && !name.startsWith(".") && !Files.isDirectory(file)) {
-          include(file, depth);
+
+    void parse(Path file, String text, int depth) {
+      bytes += text.length();
+      Iterator<String> lines = new String(text.getBytes(ISO_8859_1), UTF_8).lines().iterator();
+      while (lines.hasNext() && hasRoomFor(file)) {
+        parseLine(lines.next(), file).ifPresent(it -> add(it, depth));
+      }
+    }
+
+    private void add(Assignment line, int depth) {
+      switch (line.name) {
+        case "include", "include_if_exists", "include_dir" ->
+            include(
+                line.file.resolveSibling(line.value).normalize(),
+                line.name.equals("include_dir"),
+                depth + 1);
+        default -> config.assignments.add(line);
+      }
+    }
+
+    void include(Path path, boolean directory, int depth) {
+      if (!hasRoomFor(path)) {
+        return;
+      }
+      try {
+        config.stamps.add(PathStamp.of(path));
+        if (depth > DEPTH_MAX) {
+          return;
         }
+        if (!directory) {
+          parse(path, files.read(path).orElse(""), depth);
+          return;
+        }
+        for (Path file : files.list(path)) {
+          if (String.valueOf(file.getFileName()).matches("[^.].*\\.conf")
+              && !Files.isDirectory(file)) {
+            include(file, /* directory= */ false, depth);
+          }
+        }
+      } catch (AccessDeniedException _) {
+        // The server cannot read it either, and its own checks say whether that matters.
+      } catch (IOException e) {
+        config.defects.add(ProgramErrors.describe(e));
       }
+    }
+
+    private boolean hasRoomFor(Path file) {
+      boolean room =
+          bytes <= BYTES_MAX
+              && config.stamps.size() + config.defects.size() <= FILES_MAX
+              && config.assignments.size() <= ASSIGNMENTS_MAX;
+      if (!room && config.defects.isEmpty()) {
+        config.defects.add(
+            "with %s, the configuration exceeds %d files, %d settings or %d MiB"
+                .formatted(file, FILES_MAX, ASSIGNMENTS_MAX, BYTES_MAX >> 20));
+      }
+      return room;
     }
   }
 
-  /** Returns whether the path exists. */
-  private boolean stamp(Path path) throws IOException {
-    PathStamp stamp = PathStamp.of(path);
-    stamps.add(stamp);
-    return stamp.exists();
+  /** Before the server reads the files, which could make it hang. */
+  void requireComplete() throws IOException {
+    if (!defects.isEmpty()) {
+      throw new IOException(defects.getFirst());
+    }
   }
 
   static Optional<Assignment> parseLine(String line, Path file) {
@@ -121,7 +172,7 @@ record PostgresqlConfig(List<Assignment> assignments, List<PathStamp> stamps) {
   /** The settings that would apply if the file did not exist. */
   PostgresqlConfig without(Path file) {
     return new PostgresqlConfig(
-        assignments.stream().filter(it -> !it.file.equals(file)).toList(), stamps);
+        assignments.stream().filter(it -> !it.file.equals(file)).toList(), stamps, defects);
   }
 
   boolean includes(Path path) {

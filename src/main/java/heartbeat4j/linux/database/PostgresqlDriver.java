@@ -10,9 +10,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
-import java.nio.file.LinkOption;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Optional;
@@ -192,9 +191,12 @@ final class PostgresqlDriver implements DatabaseDriver {
   private static Outcome runAlone(PostgresqlCluster cluster, Transfer transfer) throws IOException {
     Path file = cluster.instance().configDirectory().resolve("heartbeat.lock");
     Outcome busy = new Outcome.Failed("another rewind or copy is running");
-    try (FileChannel lock =
-        FileChannel.open(
-            file, StandardOpenOption.CREATE, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS)) {
+    try {
+      cluster.files().create(file, "", PostgresqlCluster.PRIVATE_MODE);
+    } catch (FileAlreadyExistsException _) {
+      // It is never deleted.
+    }
+    try (FileChannel lock = cluster.files().openLock(file)) {
       if (lock.tryLock() == null) {
         return busy;
       }

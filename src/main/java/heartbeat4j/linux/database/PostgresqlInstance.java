@@ -2,6 +2,7 @@ package heartbeat4j.linux.database;
 
 import static heartbeat4j.protocol.model.Invariants.check;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
@@ -31,6 +32,11 @@ record PostgresqlInstance(int version, String name, Path configRoot, Path progra
 
   Path configDirectory() {
     return configRoot.resolve(version + "/" + name);
+  }
+
+  /** Only root can redirect the path up to {@code configRoot}, so links count only that far. */
+  boolean isInConfigDirectory(Path realPath) throws IOException {
+    return realPath.startsWith(configRoot.toRealPath().resolve(toString()));
   }
 
   Path configFile() {

@@ -126,7 +126,8 @@ public final class PostgresqlSetup {
 
   /** Returns the password that {@link #prepareHost} has stored, for a node that is added later. */
   public Optional<String> readPassword() throws IOException {
-    return PostgresqlCluster.read(instance.passwordFile())
+    return PostgresqlCluster.require(instance)
+        .read(instance.passwordFile())
         .filter(it -> it.startsWith(PASSWORD_PREFIX))
         .map(it -> it.substring(PASSWORD_PREFIX.length()).strip());
   }
@@ -166,14 +167,13 @@ public final class PostgresqlSetup {
             .map(Path::of)
             .orElse(instance.configDirectory().resolve("pg_hba.conf"));
     String rules =
-        PostgresqlCluster.read(rulesFile)
-            .orElseThrow(() -> new IOException(rulesFile + " does not exist"));
+        cluster.read(rulesFile).orElseThrow(() -> new IOException(rulesFile + " does not exist"));
     rules = AccessRules.withManagedBlock(rules, addresses);
     ManagedSettings settings = new ManagedSettings(cluster);
     PostgresqlConfig operators =
         cluster.config().without(settings.directory().resolve(ManagedSettings.GENERAL));
     settings.write(ManagedSettings.GENERAL, ReplicationDefaults.settings(operators, timeout));
-    cluster.write(rulesFile, rules, "rw-r-----");
+    cluster.write(rulesFile.toRealPath(), rules, "rw-r-----");
     cluster.write(
         instance.passwordFile(), PASSWORD_PREFIX + password + "\n", PostgresqlCluster.PRIVATE_MODE);
     disableAutomaticStarts(cluster);

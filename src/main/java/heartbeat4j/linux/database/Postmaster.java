@@ -1,6 +1,7 @@
 package heartbeat4j.linux.database;
 
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -27,7 +28,13 @@ record Postmaster(ClusterProcesses.Entry process, int port, String socketDirecto
 
   /** Empty if the file is missing or stale, or belongs to a server in single-user mode. */
   static Optional<Postmaster> find(PostgresqlCluster cluster) throws IOException {
-    List<String> lines = PostgresqlCluster.read(pidFile(cluster)).orElse("").lines().toList();
+    List<String> lines;
+    try {
+      lines = cluster.read(pidFile(cluster)).orElse("").lines().toList();
+    } catch (AccessDeniedException _) {
+      // No server has written it: root has copied it there.
+      return Optional.empty();
+    }
     long pid = number(lines, 0);
     Optional<ClusterProcesses.Entry> process =
         pid > 1 ? ClusterProcesses.Entry.of(pid) : Optional.empty();

@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.joining;
 import heartbeat4j.linux.DurableFile;
 import heartbeat4j.linux.HelperProcess;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.util.List;
@@ -81,6 +82,7 @@ final class ProgramErrors {
   static String describe(IOException failure) {
     return switch (failure) {
       case NoSuchFileException missing -> missing.getFile() + " does not exist";
+      case AccessDeniedException denied when denied.getReason() != null -> denied.getMessage();
       case FileSystemException file -> file.getFile() + ": " + DurableFile.describeCause(file);
       default -> String.valueOf(failure.getMessage());
     };

@@ -104,6 +104,7 @@ final class ServerControl {
       return;
     }
     Data data = requireUsable(cluster);
+    cluster.config().requireComplete();
     if (ServerPackage.isChanging(cluster.instance())) {
       throw new IOException(ServerPackage.describeChange(cluster.instance()));
     }
@@ -194,13 +195,11 @@ final class ServerControl {
       return ProgramErrors.describeSettingError(settings);
     }
     Path log = cluster.instance().logFile();
-    List<String> logLines = List.of();
-    if (Files.exists(log) && Files.size(log) > logStart) {
-      try (InputStream input = Files.newInputStream(log)) {
-        input.skipNBytes(logStart);
-        logLines = new String(input.readNBytes(LOG_BYTES_MAX), UTF_8).lines().toList();
-      }
-    }
+    byte[] added =
+        log.toFile().length() > logStart
+            ? cluster.files().readPart(log, logStart, LOG_BYTES_MAX)
+            : new byte[0];
+    List<String> logLines = new String(added, UTF_8).lines().toList();
     InputStream output = launcher.getInputStream();
     List<String> lines = new String(output.readNBytes(output.available()), UTF_8).lines().toList();
     // A client that connects during the start is refused with a FATAL line as well.
@@ -217,21 +216,20 @@ final class ServerControl {
       throw new IOException("the server is running");
     }
     endLeftovers(cluster);
-    Files.deleteIfExists(Postmaster.pidFile(cluster));
+    cluster.files().delete(Postmaster.pidFile(cluster));
     String directories =
         cluster.config().value("unix_socket_directories").orElse("/var/run/postgresql");
     for (String directory : directories.split(",", -1)) {
       Path lock = Path.of(directory.strip(), ".s.PGSQL." + cluster.port() + ".lock");
       if (lock.isAbsolute() && isOwnLock(lock, cluster)) {
-        Files.deleteIfExists(lock);
+        cluster.files().delete(lock);
       }
     }
   }
 
   /** The second line of a socket's lock file names the data directory. */
   private static boolean isOwnLock(Path lock, PostgresqlCluster cluster) throws IOException {
-    Optional<String> directory =
-        PostgresqlCluster.read(lock).orElse("").lines().skip(1).findFirst();
+    Optional<String> directory = cluster.read(lock).orElse("").lines().skip(1).findFirst();
     return directory.isPresent() && directory.equals(cluster.config().value("data_directory"));
   }
 

@@ -179,7 +179,7 @@ record SessionCheck(
   private SortedMap<ServerReadiness.Aspect, Long> computeChecksums(List<List<String>> rows)
       throws IOException {
     SortedMap<ServerReadiness.Aspect, Long> checksums = new TreeMap<>();
-    Optional<String> password = PostgresqlCluster.read(cluster.instance().passwordFile());
+    Optional<String> password = cluster.read(cluster.instance().passwordFile());
     if (password.isEmpty()) {
       return checksums;
     }

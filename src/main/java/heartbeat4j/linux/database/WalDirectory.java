@@ -6,12 +6,9 @@ import static java.nio.file.StandardOpenOption.WRITE;
 import heartbeat4j.linux.HelperProcess;
 import heartbeat4j.protocol.replication.model.LogPosition;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,7 +18,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** Finds the end of the write-ahead log in a cluster's pg_wal. */
 final class WalDirectory {
@@ -96,36 +92,25 @@ final class WalDirectory {
 
   TimelineHistory history(long timeline) throws IOException {
     Path file = cluster.walDirectory().resolve(TimelineHistory.fileName(timeline));
-    return TimelineHistory.parse(PostgresqlCluster.read(file).orElse(""));
+    return TimelineHistory.parse(cluster.read(file).orElse(""));
   }
 
   private NavigableMap<Long, List<Segment>> listSegments() throws IOException {
     NavigableMap<Long, List<Segment>> timelines = new TreeMap<>();
-    if (!PathStamp.exists(cluster.walDirectory())) {
-      return timelines;
-    }
-    try (Stream<Path> files = Files.list(cluster.walDirectory())) {
-      for (Path file : files.sorted().toList()) {
-        readHeader(file)
-            .ifPresent(
-                it -> timelines.computeIfAbsent(it.timeline, _ -> new ArrayList<>()).add(it));
-      }
+    for (Path file : cluster.files().list(cluster.walDirectory())) {
+      readHeader(file)
+          .ifPresent(it -> timelines.computeIfAbsent(it.timeline, _ -> new ArrayList<>()).add(it));
     }
     return timelines;
   }
 
-  private static Optional<Segment> readHeader(Path file) throws IOException {
+  private Optional<Segment> readHeader(Path file) throws IOException {
     String name = String.valueOf(file.getFileName());
     if (!SEGMENT_NAME.matcher(name).matches()) {
       return Optional.empty();
     }
-    ByteBuffer header;
-    try (InputStream input = Files.newInputStream(file)) {
-      header = ByteBuffer.wrap(input.readNBytes(SEGMENT_HEADER_BYTES));
-    } catch (NoSuchFileException _) {
-      // A running server has recycled it.
-      return Optional.empty();
-    }
+    // A running server may have recycled it.
+    ByteBuffer header = ByteBuffer.wrap(cluster.files().readPart(file, 0, SEGMENT_HEADER_BYTES));
     if (header.order(ByteOrder.nativeOrder()).remaining() < SEGMENT_HEADER_BYTES) {
       return Optional.empty();
     }
@@ -156,7 +141,7 @@ final class WalDirectory {
       Optional<Long> end = readRecords(segments.get(first), segments.get(last), begin);
       if (end.isPresent()) {
         // The server has flushed every earlier segment when it left it.
-        PostgresqlCluster.sync(segments.get(last).file);
+        cluster.files().sync(segments.get(last).file);
         return end;
       }
     }
