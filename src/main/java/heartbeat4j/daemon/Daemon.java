@@ -132,6 +132,7 @@ public final class Daemon {
     network.start();
     components.health().onConfigurationChanged();
     components.director().applyConfiguration();
+    components.replication().retireUnlistedRecords();
     components.replication().applyConfiguration(configuration);
     List<Group> leftRunning = components.groupMarkers().readAll(configuration.groups());
     List<AddressEvent> adopted = components.leases().adoptLeftoverAddresses(leftRunning);

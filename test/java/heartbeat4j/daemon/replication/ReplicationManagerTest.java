@@ -85,7 +85,7 @@ class ReplicationManagerTest {
     host.driver.closed = false;
     boolean listed = !manager.views().isEmpty();
     manager.applyConfiguration(configuration(""));
-    runUntil(() -> !listed || host.driver.closed);
+    runUntil(() -> !listed || (host.driver.closed && !Files.exists(file.path())));
   }
 
   private static Configuration configuration(String resource) {
@@ -323,8 +323,52 @@ class ReplicationManagerTest {
   }
 
   @Test
+  void lineThatReturnsAtOnceFindsNoRecordAndLeavesTheServerAlone() throws Exception {
+    bobAnswers = false;
+    addDatabase();
+    assertEquals(ResourceStatus.STOPPED, status());
+    host.active = false;
+    manager.applyConfiguration(configuration(""));
+    runUntil(() -> host.driver.closed);
+    host.driver.running = true;
+
+    manager.applyConfiguration(configuration(DATABASE));
+
+    assertEquals(ResourceStatus.STOPPED, status());
+    assertTrue(run(Verb.STOP).succeeded());
+    assertTrue(host.driver.running);
+    assertEquals(Optional.empty(), manager.views().getFirst().record());
+    assertTrue(Files.exists(file.retiredPath()));
+  }
+
+  @Test
+  void databaseThatMovesToAnotherGroupKeepsItsRecord() throws Exception {
+    addDatabase();
+    host.active = false;
+
+    manager.applyConfiguration(configuration("\nalice 198.51.100.51 " + DATABASE));
+
+    assertTrue(run(Verb.START).succeeded());
+    assertFalse(Files.exists(file.retiredPath()));
+  }
+
+  @Test
+  void startOfTheDaemonRetiresOnlyTheRecordsThatHaresourcesLacks() throws IOException {
+    ReplicationFile other = new ReplicationFile(directory, DATABASE + ".old");
+    other.write(StoredCopy.initial(1, RECORD, 1));
+    file.write(StoredCopy.initial(1, RECORD, 1));
+
+    new ReplicationManager(host, configuration(DATABASE)).retireUnlistedRecords();
+
+    assertTrue(Files.exists(file.path()) && Files.exists(other.retiredPath()));
+    assertFalse(Files.exists(other.path()));
+  }
+
+  @Test
   void databaseThatOnlyAMarkerNamesCanBeStopped() throws Exception {
     bobAnswers = false;
+    file.write(StoredCopy.initial(1, RECORD, 1));
+    manager.retireUnlistedRecords();
     host.driver.running = true;
 
     assertTrue(run(Verb.STOP).succeeded());

@@ -177,6 +177,12 @@ final class CommitLedger {
     }
   }
 
+  /** No member remembers a ballot, so the next record may have any. */
+  void onLastCopyRetired() {
+    ballot = Ballot.NONE;
+    acceptors.clear();
+  }
+
   void onProposed(List<NodeName> members, Ballot proposal, ReplicationRecord proposed) {
     boolean bypassesVoters =
         proposed.lineage().number() != record.lineage().number()

@@ -367,6 +367,23 @@ class DatabaseFailureTest {
     requireRepairByCopy(bob, alice);
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2})
+  void memberThatHasRetiredItsCopyByMistakeVotesAgain(int member) {
+    Machine mistaken = world.machines().get(member);
+    mistaken.powerCut();
+    database.file(mistaken.name()).retire();
+    run(20);
+    mistaken.start();
+    Machine primary = mistaken.equals(alice) ? bob : alice;
+    requireProtectedOn(primary);
+
+    primary.powerCut();
+    run(20);
+
+    assertTrue(commitsFlowOn(primary.equals(alice) ? bob : alice));
+  }
+
   @Test
   void acceptLossFailsIfTheRecordIsNotTheOneThatWasShown() {
     bob.powerCut();

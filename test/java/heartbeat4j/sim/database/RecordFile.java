@@ -14,6 +14,7 @@ final class RecordFile {
   private Optional<StoredCopy> pending = Optional.empty();
 
   private long hungUntil;
+  private boolean retired;
 
   RecordFile(SimulatedDatabase database, NodeName node) {
     this.database = database;
@@ -49,6 +50,19 @@ final class RecordFile {
     copy =
         copy.filter(_ -> database.sabotage() == ReplicationSabotage.COPY_ID_SURVIVES_WIPE)
             .map(it -> StoredCopy.blank(it.id()));
+  }
+
+  /** The database is removed from the member's haresources. */
+  void retire() {
+    wipe();
+    retired = true;
+    if (database.servers().stream().allMatch(it -> database.file(it.name()).copy.isEmpty())) {
+      database.ledger().onLastCopyRetired();
+    }
+  }
+
+  boolean isRetired() {
+    return retired;
   }
 
   boolean isHung() {

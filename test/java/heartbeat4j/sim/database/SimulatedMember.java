@@ -77,6 +77,9 @@ public final class SimulatedMember {
   /** The first step. */
   public void begin() {
     step(new ReplicationEvent.TimePassed());
+    if (file.isRetired()) {
+      step(new ReplicationEvent.RecordRetired());
+    }
   }
 
   public NodeName name() {

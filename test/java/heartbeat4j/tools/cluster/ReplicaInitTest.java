@@ -398,22 +398,71 @@ class ReplicaInitTest {
   }
 
   @Test
-  void loadedDatabaseGetsNoRecord() {
+  void loadedDatabaseGetsItsRecordFromTheDaemons() {
     editEverywhere("haresources", GROUP, GROUP + " " + RESOURCE);
 
-    assertRefused("no member has its record");
+    init();
+
+    assertEquals(
+        List.of("prepare alice", "prepare bob", "create role on alice", "daemon copies to bob"),
+        cluster.events);
+    assertFalse(Files.exists(fileOf(alice).path()));
+  }
+
+  @Test
+  void copyOfAMemberThatHasMissedTheRemovalIsNoSetup() throws IOException {
+    init();
+    assertTrue(fileOf(alice).retire() && fileOf(carol).retire());
+
+    assertFails("bob: its PostgreSQL server is a replica", () -> cluster.run("bob", command(null)));
+    init();
+
+    assertPrinted("alice: store a new record that names it as primary");
+  }
+
+  @Test
+  void undoOfTheSetupSaysHowToStartTheDatabase() {
+    init();
+
+    apply(Mode.UNDO);
+
+    assertPrinted("warning: this STOPS " + RESOURCE);
+    assertPrinted("and run on alice:\n  rm -f /etc/postgresql/15/main/conf.d/");
+  }
+
+  @Test
+  void removalRetiresTheRecordOfAStoppedDaemon() {
+    init();
+    carol.loaded = Map.of();
+
+    removeDatabase();
+
+    assertFalse(Files.exists(fileOf(carol).path()));
+    assertTrue(Files.exists(fileOf(carol).retiredPath()));
+  }
+
+  @Test
+  void removalCannotBeUndone() {
+    init();
+    removeDatabase();
+
+    assertFails("instead, run on the node with the data: ha replica init", () -> apply(Mode.UNDO));
+  }
+
+  private void removeDatabase() {
+    alice.replace("haresources", " " + RESOURCE, "");
+    alice.replace("ha.cf", "monitor " + RESOURCE + " interval=2s timeout=4s", "");
+    apply();
   }
 
   @Test
   void recordOfAnEarlierUseIsNeverUsedAgain() {
     init();
     changeRecord(it -> it.withReplica(Optional.of(BOB), 0));
-    alice.replace("haresources", " " + RESOURCE, "");
-    alice.replace("ha.cf", "monitor " + RESOURCE + " interval=2s timeout=4s", "");
-    apply();
+    removeDatabase();
     alice.replace("haresources", GROUP, GROUP + " " + RESOURCE);
 
-    assertFails("has a replication record from an earlier setup", this::apply);
+    assertFails("has no replication record", this::apply);
     assertFails("has not been set up", this::init);
 
     alice.replace("haresources", " " + RESOURCE, "");

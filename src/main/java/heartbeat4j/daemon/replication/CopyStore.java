@@ -8,9 +8,11 @@ import heartbeat4j.protocol.model.Notice;
 import heartbeat4j.protocol.replication.model.ReplicationEvent;
 import heartbeat4j.protocol.replication.model.StoredCopy;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
@@ -27,8 +29,9 @@ final class CopyStore {
    * The initial state of the rules.
    *
    * @param proposer a random number; it is drawn here because the first one may block
+   * @param retired an earlier copy has been retired
    */
-  record Loaded(StoredCopy copy, long proposer) {}
+  record Loaded(StoredCopy copy, long proposer, boolean retired) {}
 
   private final ReplicationHost host;
   private final ReplicationFile file;
@@ -47,12 +50,14 @@ final class CopyStore {
     this.file = new ReplicationFile(host.stateDirectory(), database);
   }
 
-  void load(Consumer<Loaded> whenDone) {
+  /** Waits for the retirement of the previous runner's copy, which would rename this one. */
+  void load(CompletableFuture<Void> retirement, Consumer<Loaded> whenDone) {
     thread.execute(
         () -> {
+          retirement.join();
           SecureRandom random = new SecureRandom();
           StoredCopy copy = readOrReport().orElse(StoredCopy.blank(random.nextLong()));
-          Loaded loaded = new Loaded(copy, random.nextLong());
+          Loaded loaded = new Loaded(copy, random.nextLong(), Files.exists(file.retiredPath()));
           host.post(() -> whenDone.accept(loaded));
         });
   }
@@ -63,10 +68,9 @@ final class CopyStore {
     } catch (IOException | RuntimeException e) {
       unreadable = true;
       host.post(this::scheduleRetry);
-      String cause = e instanceof IOException it ? DurableFile.describeCause(it) : e.toString();
       logError(
           "cannot read %s: %s; this member does not vote on the database's primary until it can"
-              .formatted(file.path(), cause));
+              .formatted(file.path(), describe(e)));
       return Optional.empty();
     }
   }
@@ -114,6 +118,32 @@ final class CopyStore {
 
   private void logError(String text) {
     host.log(new Notice(Notice.Level.ERROR, text, ""));
+  }
+
+  /** No write may follow. */
+  CompletableFuture<Void> retire() {
+    return CompletableFuture.runAsync(() -> retire(host, file), thread::execute);
+  }
+
+  /** It blocks. A failure is repeated at the next start of the daemon. */
+  static void retire(ReplicationHost host, ReplicationFile file) {
+    try {
+      if (file.retire()) {
+        host.log(
+            new Notice(
+                Notice.Level.WARN,
+                "retired the replication record to " + file.retiredPath(),
+                "haresources no longer has its database, so nothing starts that server; see \"End"
+                    + " replication\" in the manual"));
+      }
+    } catch (IOException | RuntimeException e) {
+      String text = "cannot retire %s: %s; delete it before its database returns to haresources";
+      host.log(new Notice(Notice.Level.ERROR, text.formatted(file.path(), describe(e)), ""));
+    }
+  }
+
+  private static String describe(Exception failure) {
+    return failure instanceof IOException it ? DurableFile.describeCause(it) : failure.toString();
   }
 
   void close() {

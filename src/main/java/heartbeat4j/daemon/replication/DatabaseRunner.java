@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /** Steps the rules of one database and carries out their actions, on the event loop's thread. */
@@ -76,10 +77,10 @@ final class DatabaseRunner {
     this.driver = new DriverCalls(host, self, database.resource());
   }
 
-  void start() {
+  void start(CompletableFuture<Void> retirement, boolean listed) {
     prestartThreadsOnDataNode();
     changesInProgress++;
-    store.load(this::onLoaded);
+    store.load(retirement, loaded -> onLoaded(loaded, listed));
   }
 
   private void prestartThreadsOnDataNode() {
@@ -88,7 +89,7 @@ final class DatabaseRunner {
     }
   }
 
-  private void onLoaded(CopyStore.Loaded loaded) {
+  private void onLoaded(CopyStore.Loaded loaded, boolean listed) {
     changesInProgress--;
     Map<Long, Pending> waiting = new LinkedHashMap<>(requests);
     rules =
@@ -100,6 +101,10 @@ final class DatabaseRunner {
                 loaded.proposer(),
                 () -> Instant.now().getEpochSecond()));
     step(new ReplicationEvent.TimePassed());
+    // Without a line in haresources, the runner exists to stop the primary of the last daemon.
+    if (listed && loaded.retired()) {
+      step(new ReplicationEvent.RecordRetired());
+    }
     waiting.forEach((id, it) -> step(new ReplicationEvent.Requested(id, it.request())));
   }
 
@@ -272,8 +277,15 @@ final class DatabaseRunner {
     return store.isReadableAgain();
   }
 
+  /** As {@link #end}, and retires the copy in the background. */
+  CompletableFuture<Void> retire() {
+    CompletableFuture<Void> retirement = store.retire();
+    end();
+    return retirement;
+  }
+
   /** Ends the rules without blocking. */
-  void retire() {
+  void end() {
     closed = true;
     store.close();
     driver.closeInBackground();

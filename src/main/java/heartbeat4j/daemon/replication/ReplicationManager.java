@@ -3,6 +3,7 @@ package heartbeat4j.daemon.replication;
 import heartbeat4j.config.model.Configuration;
 import heartbeat4j.config.model.DatabaseResource;
 import heartbeat4j.config.model.ReplicatedDatabase;
+import heartbeat4j.linux.state.ReplicationFile;
 import heartbeat4j.protocol.model.Generation;
 import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeName;
@@ -16,17 +17,21 @@ import heartbeat4j.protocol.model.step.Action;
 import heartbeat4j.protocol.replication.model.ReplicationRequest;
 import heartbeat4j.protocol.replication.model.ReplicationView;
 import heartbeat4j.protocol.replication.wire.ReplicationCodec;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
  * Keeps one {@link DatabaseRunner} for each database of haresources, and for any other that the
- * core has yet to stop. Used on the event loop's thread. Without a database it does nothing.
+ * core has yet to stop, and retires the record of a removed one. Used on the event loop's thread.
+ * Without a database it does nothing.
  */
 public final class ReplicationManager implements AutoCloseable {
   public static final Body.Custom MESSAGE = new Body.Custom(ReplicationCodec.TYPE);
@@ -45,6 +50,9 @@ public final class ReplicationManager implements AutoCloseable {
   private final ReplicationHost host;
   private final Map<String, DatabaseRunner> runners = new LinkedHashMap<>();
 
+  /** The last retirement of each database that this daemon has had. */
+  private final Map<String, CompletableFuture<Void>> retirements = new TreeMap<>();
+
   /** How to abort each of the core's jobs that has not ended. */
   private final Map<JobId, Runnable> aborts = new TreeMap<>();
 
@@ -56,6 +64,18 @@ public final class ReplicationManager implements AutoCloseable {
   public ReplicationManager(ReplicationHost host, Configuration configuration) {
     this.host = host;
     this.configuration = configuration;
+  }
+
+  /** Retires the records of the databases that were removed while no daemon ran; it blocks. */
+  public void retireUnlistedRecords() {
+    List<String> listed =
+        configuration.databases().stream().map(it -> it.resource().name()).toList();
+    try {
+      ReplicationFile.findOthers(host.stateDirectory(), listed)
+          .forEach(it -> CopyStore.retire(host, it));
+    } catch (IOException | UncheckedIOException _) {
+      // The daemon's other state files report an unusable directory.
+    }
   }
 
   /** At the start and at each reload, before the core gets the configuration. */
@@ -80,7 +100,10 @@ public final class ReplicationManager implements AutoCloseable {
             database,
             database.settings(configuration.self(), configuration.nodes(), /* suspended= */ true));
     runners.put(database.resource().name(), runner);
-    runner.start();
+    runner.start(
+        retirements.getOrDefault(
+            database.resource().name(), CompletableFuture.completedFuture(null)),
+        isListed(runner));
   }
 
   /** Follows the core's state; called in each iteration of the event loop. */
@@ -103,9 +126,10 @@ public final class ReplicationManager implements AutoCloseable {
         runner.reportEligibility();
       }
       if (runner.isIdle() && !listed && !core.mayBeActive(runner.resource())) {
-        runners.remove(runner.settings().database()).retire();
+        String name = runner.settings().database();
+        retirements.put(name, runners.remove(name).retire());
       } else if (runner.isIdle() && listed && runner.needsReload()) {
-        runner.retire();
+        runner.end();
         startRunner(runner.database());
       }
     }

@@ -13,8 +13,10 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import java.util.zip.CRC32;
 
 /**
@@ -26,6 +28,8 @@ public final class ReplicationFile {
   private static final int BYTES_MAX = 1 << 20;
 
   private static final String CHECKSUM = "checksum ";
+  private static final String PREFIX = "replication-";
+  private static final String DAMAGED = ".damaged";
 
   private final Path path;
 
@@ -35,7 +39,26 @@ public final class ReplicationFile {
    */
   public ReplicationFile(Path stateDirectory, String database) {
     String name = database.replaceFirst("^primary::", "").replace("::", "-").replace('/', '-');
-    this.path = stateDirectory.resolve("replication-" + name);
+    this.path = stateDirectory.resolve(PREFIX + name);
+  }
+
+  private ReplicationFile(Path path) {
+    this.path = path;
+  }
+
+  /** The copies of all databases but these. */
+  public static List<ReplicationFile> findOthers(Path stateDirectory, List<String> databases)
+      throws IOException {
+    List<Path> known =
+        databases.stream().map(it -> new ReplicationFile(stateDirectory, it).path).toList();
+    try (Stream<Path> files = Files.list(stateDirectory)) {
+      return files
+          .filter(it -> it.getFileName().toString().startsWith(PREFIX))
+          .filter(it -> !known.contains(it) && !it.toString().endsWith(DAMAGED))
+          .filter(it -> known.stream().map(DurableFile::temporaryPath).noneMatch(it::equals))
+          .map(ReplicationFile::new)
+          .toList();
+    }
   }
 
   public Path path() {
@@ -59,7 +82,7 @@ public final class ReplicationFile {
     }
     Optional<StoredCopy> copy = parse(text);
     if (copy.isEmpty()) {
-      Path aside = path.resolveSibling(path.getFileName() + ".damaged");
+      Path aside = path.resolveSibling(path.getFileName() + DAMAGED);
       Files.move(path, aside, StandardCopyOption.ATOMIC_MOVE);
       errors.accept(
           "%s is damaged and was renamed to %s; the primary will restore it; check this disk"
@@ -86,6 +109,24 @@ public final class ReplicationFile {
   /** Replaces the file atomically; the copy is on the disk when this returns. */
   public void write(StoredCopy copy) throws IOException {
     DurableFile.replace(path, withChecksum(ReplicationCodec.encodeCopy(copy)).getBytes(ISO_8859_1));
+  }
+
+  /**
+   * Renames the file, so that no daemon uses the copy again: its servers can now run without the
+   * cluster, and nothing would record that. Returns whether there was a file.
+   */
+  public boolean retire() throws IOException {
+    try {
+      Files.move(path, retiredPath(), StandardCopyOption.ATOMIC_MOVE);
+    } catch (NoSuchFileException _) {
+      return false;
+    }
+    syncDirectory();
+    return true;
+  }
+
+  public Path retiredPath() {
+    return path.resolveSibling("retired-" + path.getFileName());
   }
 
   private static String withChecksum(String lines) {

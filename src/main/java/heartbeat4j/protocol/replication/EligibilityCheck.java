@@ -87,6 +87,7 @@ final class EligibilityCheck {
     return record.filter(it -> observed.showsPositionFor(context.self(), it)).isPresent()
         || (reported.isEmpty()
             && observed.state().isRunningAsPrimary()
+            && !context.isUnmanaged()
             && !context.isForeign(observed));
   }
 

@@ -144,7 +144,8 @@ final class LossAcceptance implements RequestTask {
     @Override
     public Optional<ReplicationRecord> replaceLost(
         Optional<ReplicationRecord> newest, Voters voters) {
-      long version = newest.map(ReplicationRecord::version).orElse(0L);
+      // Without any copy, the clock keeps the numbers of earlier lineages from being used again.
+      long version = newest.map(ReplicationRecord::version).orElseGet(context::wallSeconds);
       return Optional.of(createRecord(Math.max(version, shownVersion), voters))
           .filter(_ -> findRefusal(observed).isEmpty());
     }

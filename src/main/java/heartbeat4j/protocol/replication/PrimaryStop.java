@@ -21,6 +21,9 @@ final class PrimaryStop implements RequestTask {
 
   @Override
   public Optional<Ending> advance(Moment now) {
+    if (stop.isEmpty() && context.isUnmanaged()) {
+      return Ending.succeeded("");
+    }
     if (server.isBusy()) {
       return Optional.empty();
     }

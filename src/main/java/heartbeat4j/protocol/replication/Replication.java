@@ -99,6 +99,7 @@ public final class Replication {
   private void handle(Moment now, ReplicationEvent event) {
     switch (event) {
       case ReplicationEvent.TimePassed _ -> {}
+      case ReplicationEvent.RecordRetired _ -> context.setRetired();
       case ReplicationEvent.SettingsChanged(ReplicationSettings settings) ->
           context.setSettings(settings);
       case ReplicationEvent.DeadMembersChanged(List<NodeName> members) ->

@@ -7,7 +7,9 @@ import heartbeat4j.protocol.replication.model.DriverOperation;
 import heartbeat4j.protocol.replication.model.ReplicationAction;
 import heartbeat4j.protocol.replication.model.ReplicationRecord;
 import heartbeat4j.protocol.replication.model.ReplicationSettings;
+import heartbeat4j.protocol.replication.model.ServerReadiness;
 import heartbeat4j.protocol.replication.model.StoredCopy;
+import heartbeat4j.protocol.replication.model.UnmetCondition;
 import heartbeat4j.protocol.replication.register.Register;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,6 +28,9 @@ final class ReplicationContext {
 
   /** Set when a start proposes it; cleared once a promotion has changed the local data. */
   private Optional<Claim> claim = Optional.empty();
+
+  /** Set at the start if an earlier copy has been retired; never cleared. */
+  private boolean retired;
 
   ReplicationContext(
       ReplicationSettings settings, StoredCopy stored, long proposer, LongSupplier wallSeconds) {
@@ -89,6 +94,19 @@ final class ReplicationContext {
   /** Whether the data is that of another database, as far as this member knows. */
   boolean isForeign(ServerInspection observed) {
     return register.bestKnown().filter(observed::isForeignTo).isPresent();
+  }
+
+  void setRetired() {
+    retired = true;
+  }
+
+  /**
+   * Whether the server is the operator's: replication has ended or never begun, as far as known.
+   */
+  boolean isUnmanaged() {
+    Optional<ServerReadiness> readiness = server.latest().map(it -> it.state().readiness());
+    return register.bestKnown().isEmpty()
+        && (retired || readiness.filter(it -> it.has(UnmetCondition.Kind.NOT_SET_UP)).isPresent());
   }
 
   void beginStep() {

@@ -43,6 +43,9 @@ final class StatusCalls {
   }
 
   private Optional<ReplicationAction.Reply> createReply(Moment now, long request) {
+    if (context.isUnmanaged()) {
+      return Optional.of(new ReplicationAction.Reply(request, Result.NOT_RUNNING, ""));
+    }
     Optional<String> failure = context.server().failure();
     if (failure.isPresent()) {
       return Optional.of(new ReplicationAction.Reply(request, Result.UNKNOWN, failure.get()));

@@ -98,4 +98,14 @@ public record LocalNodeReplication(RuntimePaths paths) implements NodeReplicatio
       throw FileStore.failure("write", file.path(), e);
     }
   }
+
+  @Override
+  public void retireRecord(String database) {
+    ReplicationFile file = new ReplicationFile(paths.state(), database);
+    try {
+      boolean _ = file.retire();
+    } catch (IOException e) {
+      throw FileStore.failure("rename", file.path(), e);
+    }
+  }
 }

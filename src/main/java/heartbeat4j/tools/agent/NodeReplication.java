@@ -55,4 +55,7 @@ public interface NodeReplication {
 
   /** Replaces any earlier record. It refuses if the node's haresources has the database. */
   void createRecord(String database, Initial initial);
+
+  /** For a node whose daemon is not running, and cannot do it; since version 4.5.0. */
+  void retireRecord(String database);
 }

@@ -75,32 +75,27 @@ final class ChangeTrial {
         .toList();
   }
 
-  /** Call after {@link #run}. */
-  List<PostgresqlName> addedDatabases() {
+  private List<PostgresqlName> addedDatabases() {
     return addedResources().stream()
         .flatMap(it -> PostgresqlName.ofResource(it.resource()).stream())
         .toList();
   }
 
   /** No option overrides this: only a new record is sure to name the node with the data. */
-  void requireNoAddedDatabase() {
-    List<String> reasons = addedDatabases().stream().map(this::describeAdded).toList();
+  void requireNoAddedDatabase(boolean undo) {
+    List<String> reasons = addedDatabases().stream().map(it -> describeAdded(it, undo)).toList();
     if (!reasons.isEmpty()) {
       throw DataNodeCheck.refusal(String.join("\n", reasons));
     }
   }
 
-  private String describeAdded(PostgresqlName database) {
-    boolean hasRecord =
-        changes.keySet().stream()
-            .anyMatch(it -> it.replication.readRecord(database.resource()).isPresent());
-    return "%s %s; remove it from haresources, and run on the node with the data: %s"
-        .formatted(
-            database.resource(),
-            hasRecord
-                ? "has a replication record from an earlier setup, which may name outdated data"
-                : "has no replication record",
-            database.initCommand());
+  private static String describeAdded(PostgresqlName database, boolean undo) {
+    String problem =
+        undo
+            ? "would return without its replication record, which the removal has retired; instead,"
+            : "has no replication record; remove it from haresources, and";
+    return "%s %s run on the node with the data: %s"
+        .formatted(database.resource(), problem, database.initCommand());
   }
 
   /** The cluster adopts a copy on the node that is to run it, as when a resource is renamed. */

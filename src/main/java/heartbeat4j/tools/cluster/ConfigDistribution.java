@@ -52,12 +52,14 @@ record ConfigDistribution(Coordinator coordinator, Set<Mode> modes) {
     Rollout rollout = new Rollout(coordinator, nodes);
     ChangeTrial trial = new ChangeTrial(coordinator, nodes);
     review(rollout, trial, nodes, offline, risks);
+    DatabaseRemoval removal = new DatabaseRemoval(coordinator, nodes);
+    removal.printWarnings();
     if (has(Mode.DRY_RUN)) {
       coordinator.print("Dry run: nothing was changed");
       return;
     }
     coordinator.confirm();
-    rollOut(rollout, trial, nodes, offline);
+    rollOut(rollout, trial, nodes, offline, removal);
   }
 
   private boolean has(Mode mode) {
@@ -125,11 +127,10 @@ record ConfigDistribution(Coordinator coordinator, Set<Mode> modes) {
     if (has(Mode.UNDO)) {
       // An undo is the way out of a bad change, which may be the reason why a check fails.
       trial.run().forEach(it -> coordinator.print("warning: " + it));
-      trial.addedDatabases().forEach(this::warnOfReturn);
     } else {
       risks.addAll(trial.run());
-      trial.requireNoAddedDatabase();
     }
+    trial.requireNoAddedDatabase(has(Mode.UNDO));
     coordinator.refuseUnlessForced(risks, has(Mode.FORCE));
     printPlan();
     nodes.stream()
@@ -137,13 +138,6 @@ record ConfigDistribution(Coordinator coordinator, Set<Mode> modes) {
         .forEach(
             it ->
                 coordinator.print(it.name + ": heartbeat is not running, and will not be started"));
-  }
-
-  private void warnOfReturn(PostgresqlName database) {
-    coordinator.print(
-        ("warning: %s returns with its former record; if any of its servers has run without the"
-                + " cluster since, use %s instead")
-            .formatted(database.resource(), database.initCommand()));
   }
 
   private NodeFiles.Validation validate(
@@ -189,7 +183,11 @@ record ConfigDistribution(Coordinator coordinator, Set<Mode> modes) {
   }
 
   private void rollOut(
-      Rollout rollout, ChangeTrial trial, List<ClusterNode> nodes, OfflineMembers offline) {
+      Rollout rollout,
+      ChangeTrial trial,
+      List<ClusterNode> nodes,
+      OfflineMembers offline,
+      DatabaseRemoval removal) {
     List<ClusterNode> running = nodes.stream().filter(it -> it.daemon.isPresent()).toList();
     if (has(Mode.UNDO)) {
       rollout.runAsUndo();
@@ -197,13 +195,15 @@ record ConfigDistribution(Coordinator coordinator, Set<Mode> modes) {
     } else {
       rollout.run();
     }
+    removal.retireRecordsOfStoppedNodes();
     try {
       if (!running.isEmpty()) {
         new Convergence(coordinator, running).awaitAgreementAndPassOf(trial.touchedMonitors());
       }
     } catch (NodeException e) {
       StringJoiner report = new StringJoiner("\n").add(e.getMessage());
-      if (!has(Mode.UNDO)) {
+      removal.nextSteps().forEach(report::add);
+      if (!has(Mode.UNDO) && removal.nextSteps().isEmpty()) {
         report.add(
             "to restore the previous files, run ha apply --undo"
                 + (offline.isEmpty() ? "" : " --skip-offline"));
@@ -213,6 +213,7 @@ record ConfigDistribution(Coordinator coordinator, Set<Mode> modes) {
       }
       throw new NodeException(e.kind(), report.toString());
     }
+    removal.nextSteps().forEach(it -> coordinator.print("\n" + it));
     if (!offline.isEmpty()) {
       coordinator.print("\n" + offline.nextStep());
     }

@@ -69,7 +69,7 @@ final class Convergence {
     printStatus();
   }
 
-  private void awaitRunningGroups() {
+  void awaitRunningGroups() {
     coordinator.print("Waiting until the nodes agree and the groups run");
     requireContactWithStartedNodes();
     await(

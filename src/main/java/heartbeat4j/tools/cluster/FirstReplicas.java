@@ -5,6 +5,7 @@ import static heartbeat4j.tools.cluster.DataNodeCheck.refusal;
 import heartbeat4j.config.ConfigFiles;
 import heartbeat4j.protocol.replication.model.DriverOperation;
 import heartbeat4j.tools.agent.NodeReplication;
+import heartbeat4j.tools.remote.HaCommands;
 import heartbeat4j.tools.remote.NodeException;
 import java.security.SecureRandom;
 import java.util.List;
@@ -19,7 +20,8 @@ record FirstReplicas(
     Coordinator coordinator, List<ClusterNode> nodes, DatabaseGroup group, boolean dryRun) {
 
   void run() {
-    ReplicaSteps steps = inspect();
+    ReplicaSteps steps = inspect(/* keepsCopies= */ true);
+    requireGroupHere();
     ConfigSource.all(coordinator).offerTo(nodes);
     nodes.forEach(this::requireSameFiles);
     Rollout rollout = editFiles();
@@ -56,11 +58,40 @@ record FirstReplicas(
     }
   }
 
+  /**
+   * For a database that the daemons have loaded without a record, as when its line has returned.
+   * They now own the files of the record, so they create it, as after the loss of a majority.
+   */
+  void runForLoadedDatabase() {
+    ReplicaSteps steps = inspect(/* keepsCopies= */ false);
+    ClusterNode local = coordinator.local();
+    steps.printPreparation();
+    steps.printStep(local.name, "store a new record that names it as primary");
+    steps.printStep(local.name, "RESTART PostgreSQL, which disconnects its clients");
+    steps.printCopies();
+    steps.printWarnings();
+    if (!confirm()) {
+      return;
+    }
+    steps.prepareHosts(group.layout().deadtimeMillis());
+    local.postgresql.preparePrimary(resource());
+    HaCommands.Output output = local.ha("replica", "accept-loss", "--yes", resource());
+    if (output.exit() != 0) {
+      throw local.failure(output.text().strip().lines().reduce("", (_, last) -> last));
+    }
+    coordinator.print(local.name + ": stored the record");
+    // A start that has found no record would be retried only after a minute.
+    local.ha("clear", "--", group.line().group());
+    new Convergence(coordinator, nodes).awaitRunningGroups();
+    steps.copyByDaemons();
+    new Convergence(coordinator, nodes).awaitReplicationOf(resource());
+  }
+
   private String resource() {
     return group.database().resource();
   }
 
-  private ReplicaSteps inspect() {
+  private ReplicaSteps inspect(boolean keepsCopies) {
     ClusterNode local = coordinator.local();
     List<String> owners = group.line().owners();
     if (owners.size() < 2 || !owners.contains(local.name)) {
@@ -82,10 +113,10 @@ record FirstReplicas(
     group.requireNoOtherManager(primary.facts().dataDirectory());
     check.checkSource(primary, replicas);
     check.refuseIfAny();
-    List<DataNode> targets = replicas.stream().filter(it -> !follows(it, primary)).toList();
+    List<DataNode> targets =
+        replicas.stream().filter(it -> !keepsCopies || !follows(it, primary)).toList();
     targets.forEach(it -> check.checkTarget(it, primary));
     check.refuseIfAny();
-    requireGroupHere();
     return new ReplicaSteps(coordinator, primary, replicas, targets);
   }
 

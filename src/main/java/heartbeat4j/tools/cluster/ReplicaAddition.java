@@ -8,12 +8,6 @@ record ReplicaAddition(
 
   void run() {
     String resource = group.database().resource();
-    if (nodes.stream().allMatch(it -> it.replication.readRecord(resource).isEmpty())) {
-      throw DataNodeCheck.refusal(
-          ("%s is in haresources, but no member has its record; if it has never been set up,"
-                  + " remove it there, run ha apply, and run this command again")
-              .formatted(resource));
-    }
     ReplicaSteps steps = inspect();
     if (steps.newcomers().isEmpty() && steps.all().stream().allMatch(it -> admitsAll(it, steps))) {
       coordinator.print(
@@ -30,10 +24,7 @@ record ReplicaAddition(
     }
     coordinator.confirm();
     steps.prepareHosts(group.layout().deadtimeMillis());
-    for (DataNode target : steps.targets()) {
-      target.node().postgresql.startCopyByDaemon(resource);
-      target.awaitCopy(coordinator, steps.primary());
-    }
+    steps.copyByDaemons();
     new Convergence(coordinator, nodes).awaitReplicationOf(resource);
   }
 

@@ -32,12 +32,16 @@ record ReplicaInit(
     NodeReplication.Layout layout = coordinator.local().replication.layout();
     requireMajority(layout, members);
     DatabaseGroup chosen = DatabaseGroup.choose(layout, database, group);
+    FirstReplicas setup = new FirstReplicas(coordinator, nodes, chosen, dryRun);
     if (nodes.stream().allMatch(it -> lists(it.present) && lists(it.loaded))) {
       nodes.forEach(ReplicaInit::requireNoChange);
-      new ReplicaAddition(coordinator, nodes, chosen, dryRun).run();
+      if (new ReplicatedDatabases(coordinator, nodes).findRecordInForce(database).isPresent()) {
+        new ReplicaAddition(coordinator, nodes, chosen, dryRun).run();
+      } else {
+        setup.runForLoadedDatabase();
+      }
       return;
     }
-    FirstReplicas setup = new FirstReplicas(coordinator, nodes, chosen, dryRun);
     if (nodes.stream().anyMatch(it -> lists(it.present) || lists(it.loaded))) {
       requireInterruptedSetup(nodes);
       setup.complete();

@@ -88,10 +88,18 @@ record ReplicaSteps(
     }
     if (primary.facts().archiving()) {
       coordinator.print(
-          "warning: a failover can leave a gap in the WAL archive; set archive_mode = always on"
-              + " all nodes");
+          "warning: all data nodes must reach the same WAL archive. After a failover, it can have"
+              + " a gap until the former primary returns, so make a new backup then");
     }
     coordinator.print("");
+  }
+
+  /** The primary must run under the cluster. */
+  void copyByDaemons() {
+    for (DataNode target : targets) {
+      target.node().postgresql.startCopyByDaemon(primary.database().resource());
+      target.awaitCopy(coordinator, primary);
+    }
   }
 
   private ReplicaSettings settingsOf(DataNode target) {

@@ -69,6 +69,17 @@ record ReplicatedDatabases(Coordinator coordinator, List<ClusterNode> nodes) {
     }
   }
 
+  /** The newest record of the nodes, if their copies are a majority of its voters. */
+  Optional<Stored> findRecordInForce(PostgresqlName database) {
+    List<Stored> copies =
+        nodes.stream()
+            .flatMap(it -> it.replication.readRecord(database.resource()).stream())
+            .toList();
+    return copies.stream()
+        .max(Comparator.comparingLong(Stored::version))
+        .filter(it -> 2 * copies.size() > it.voters().size());
+  }
+
   /** Waits until the voters of each record are the present members. All daemons must run. */
   void awaitRecords() {
     for (PostgresqlName database : databases()) {

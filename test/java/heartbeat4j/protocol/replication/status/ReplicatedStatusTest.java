@@ -300,9 +300,20 @@ class ReplicatedStatusTest {
     assertProblems(
         """
         critical group_not_running: group 192.0.2.10 runs nowhere: no member has a replication \
-        record, so replication has not been set up
-          remove the resource from haresources, and run ha replica init on the node with the \
-        data; if all members have lost the record, run ha replica accept-loss NAME there
+        record, so replication has been ended or was never set up
+          run ha replica init postgresql::15/main on the node with the newest data
+        """);
+  }
+
+  @Test
+  void recordOfAMemberThatHasMissedTheRemovalIsNotWaitedFor() {
+    cluster.blank(ALICE).blank(CAROL).seenBy(CAROL).unowned();
+
+    assertProblems(
+        """
+        critical group_not_running: group 192.0.2.10 runs nowhere: too few members have a \
+        replication record, so replication has been ended or was never set up
+          run ha replica init postgresql::15/main on the node with the newest data
         """);
   }
 
@@ -337,7 +348,8 @@ class ReplicatedStatusTest {
         warning record_incomplete: too many members have lost the replication record, so no node \
         can be promoted
           with all members up, run ha replica accept-loss NAME on the node with the newest data; \
-        the last known primary is alice
+        the last known primary is alice; if replication has been ended since, run ha replica init \
+        postgresql::15/main there instead
         """);
     assertFalse(cluster.document().databases().getFirst().synchronous());
   }

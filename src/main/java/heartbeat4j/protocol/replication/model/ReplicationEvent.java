@@ -10,6 +10,9 @@ public sealed interface ReplicationEvent {
   /** Also the first event. */
   record TimePassed() implements ReplicationEvent {}
 
+  /** The database has once been removed from this member's haresources; precedes any request. */
+  record RecordRetired() implements ReplicationEvent {}
+
   record SettingsChanged(ReplicationSettings settings) implements ReplicationEvent {}
 
   /** The members that the core's membership has declared dead; at first there are none. */

@@ -55,7 +55,9 @@ record StartObstacles(DatabaseFacts facts) {
     }
     List<NodeName> members = facts.view().settings().members();
     List<NodeName> silent = facts.silentMembers();
-    if (members.stream().anyMatch(it -> !silent.contains(it) && !facts.isBlank(it))) {
+    List<NodeName> holders =
+        members.stream().filter(it -> !silent.contains(it) && !facts.isBlank(it)).toList();
+    if (2 * (holders.size() + silent.size()) > members.size() && !holders.isEmpty()) {
       return new Diagnosis(
           Code.RECORD_INCOMPLETE,
           self + " has not received the replication record",
@@ -64,24 +66,28 @@ record StartObstacles(DatabaseFacts facts) {
     if (!silent.isEmpty()) {
       return new Diagnosis(
           Code.RECORD_INCOMPLETE,
-          "no member that reports has a replication record",
+          "no majority of the members reports a replication record",
           remedyForSilentMembers());
     }
     return new Diagnosis(
         Code.RECORD_INCOMPLETE,
-        "no member has a replication record, so replication has not been set up",
-        ("remove the resource from haresources, and run ha replica init on the node with the data;"
-                + " if all members have lost the record, run ha replica accept-loss %s there")
-            .formatted(facts.name()));
+        (holders.isEmpty() ? "no member has" : "too few members have")
+            + " a replication record, so replication has been ended or was never set up",
+        "run " + initCommand() + " on the node with the newest data");
+  }
+
+  private String initCommand() {
+    return "ha replica init " + facts.name().replaceFirst("^primary::", "");
   }
 
   private Diagnosis diagnoseLostMajority(ReplicationRecord record) {
     return new Diagnosis(
         Code.RECORD_INCOMPLETE,
         "too many members have lost the replication record, so no node can be promoted",
-        ("with all members up, run ha replica accept-loss %s on the node with the newest data;"
-                + " the last known primary is %s")
-            .formatted(facts.name(), record.primary()));
+        ("with all members up, run ha replica accept-loss %s on the node with the newest data; the"
+                + " last known primary is %s; if replication has been ended since, run %s there"
+                + " instead")
+            .formatted(facts.name(), record.primary(), initCommand()));
   }
 
   private Diagnosis diagnoseMinority() {
