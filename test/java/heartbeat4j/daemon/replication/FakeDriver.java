@@ -52,6 +52,9 @@ final class FakeDriver implements DatabaseDriver {
   }
 
   @Override
+  public void keepLog(boolean more) {}
+
+  @Override
   public void close() {
     closed = true;
   }

@@ -59,14 +59,14 @@ class PostgresqlFormatsTest {
   }
 
   @Test
-  void defaultsKeepTheOperatorsAddressesAndLargerLog() throws IOException {
+  void defaultsKeepTheOperatorsAddressesAndLog() throws IOException {
     Duration timeout = Duration.ofSeconds(6);
     Map<String, String> plain = ReplicationDefaults.settings(config("wal_keep_size=512"), timeout);
     Map<String, String> tuned =
         ReplicationDefaults.settings(
             config("wal_keep_size = 2GB\nlisten_addresses = 'localhost, 192.0.2.1'"), timeout);
 
-    assertEquals("1GB", plain.get("wal_keep_size"));
+    assertFalse(plain.containsKey("wal_keep_size"));
     assertEquals("*", plain.get("listen_addresses"));
     assertFalse(tuned.containsKey("wal_keep_size") || tuned.containsKey("listen_addresses"));
   }

@@ -118,16 +118,16 @@ class StaleDataIT extends SharedDatabaseLab {
   void replicaThatHasMissedTooMuchLogIsRepairedByACopy() {
     LabHost primary = primary();
     LabHost replica = replica();
-    localSql(primary, "alter system set wal_keep_size = '16MB'");
-    localSql(primary, "select pg_reload_conf()");
     leavePrimaryAlone(replica);
+    awaitOutput(cluster.carol, "ha replica", "keeps up to", "of log for " + replica.name());
     for (int segment = 0; segment < 4; segment++) {
       client.awaitCommit();
       localSql(primary, "select pg_switch_wal()");
       localSql(primary, "checkpoint");
     }
-    localSql(primary, "alter system reset wal_keep_size");
-    localSql(primary, "select pg_reload_conf()");
+    // As the server does once the log exceeds its bound.
+    String oldestNeeded = localSql(primary, "select redo_wal_file from pg_control_checkpoint()");
+    sh(primary, "pg_archivecleanup /var/lib/postgresql/*/main/pg_wal " + oldestNeeded.strip());
 
     cluster.powerOn(replica);
 

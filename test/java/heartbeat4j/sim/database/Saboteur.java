@@ -85,7 +85,8 @@ final class Saboteur {
                     .toList(),
                 primary.hazard())),
         state.readiness(),
-        state.progress());
+        state.progress(),
+        state.keptLogBytes());
   }
 
   private static Session at(Session session, long offset) {

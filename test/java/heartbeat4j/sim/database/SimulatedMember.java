@@ -227,6 +227,7 @@ public final class SimulatedMember {
       case ReplicationAction.Store(StoredCopy copy) -> store(copy);
       case ReplicationAction.Inspect _ -> inspect();
       case ReplicationAction.Run(long id, DriverOperation operation) -> run(id, operation);
+      case ReplicationAction.KeepLog(boolean more) -> server.keepLog(more);
       case ReplicationAction.Reply reply -> reply(reply);
       case ReplicationAction.ReportEligibility(boolean eligible, String reason) ->
           host.reportEligibility(eligible, reason);

@@ -68,6 +68,7 @@ public final class SimulatedServer {
 
   private WalRecord replayed = directory.flushed;
   private long hungUntil;
+  private boolean keepsMoreLog;
   private long checkpointerPausedUntil;
   private long portBlockedUntil;
   private long recoveryEndsAt;
@@ -520,7 +521,17 @@ public final class SimulatedServer {
         ready && receiver.isPresent(),
         ready && !replica ? Optional.of(inspectPrimary()) : Optional.empty(),
         host.report(isRunning(), stalled),
-        isRunning() ? Math.min(database.now(), recoveryEndsAt) : 0);
+        isRunning() ? Math.min(database.now(), recoveryEndsAt) : 0,
+        keepsMoreLog ? 1L << 34 : 0);
+  }
+
+  void keepLog(boolean more) {
+    keepsMoreLog = more;
+  }
+
+  /** The bound is not simulated: {@link #recycleLog} stands for a log that has exceeded it. */
+  boolean keepsMoreLog() {
+    return keepsMoreLog;
   }
 
   private DatabaseState.Primary inspectPrimary() {

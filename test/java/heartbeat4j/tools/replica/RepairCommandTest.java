@@ -182,7 +182,9 @@ class RepairCommandTest {
   void nameMustMatchExactlyOneDatabase() {
     StatusDocument one = cluster.withOnlyStaleNode().document();
     String otherName = NAME + "2";
-    var other = new DatabaseStatus(otherName, otherName, "", false, Optional.empty(), List.of());
+    var other =
+        new DatabaseStatus(
+            otherName, otherName, "", false, Optional.empty(), List.of(), Optional.empty());
     StatusDocument two = one.withDatabases(List.of(one.databases().getFirst(), other), List.of());
     String both = "; name one of " + NAME + ", " + otherName;
 

@@ -38,6 +38,18 @@ class DatabaseViewTest {
   }
 
   @Test
+  void boundOnTheKeptLogIsShownAsTextAndAsJson() {
+    cluster.keepingLogFor(DatabaseFixture.BOB, 18L << 30);
+
+    show(cluster.document(), false);
+    show(cluster.document(), true);
+
+    String text = output.toString();
+    assertTrue(text.contains("\n\nalice keeps up to 18.0 GiB of log for bob\n"), text);
+    assertTrue(text.contains("\"keptLog\":{\"bytes\":19327352832,\"nodes\":[\"bob\"]}"), text);
+  }
+
+  @Test
   void problemsFollowTheTable() {
     assertEquals(ExitCode.DEGRADED, show(cluster.withOnlyStaleNode().document(), false));
 

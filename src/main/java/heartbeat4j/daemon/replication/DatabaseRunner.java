@@ -196,6 +196,7 @@ final class DatabaseRunner {
         changesInProgress++;
         driver.run(run, database, this::onChangeFinished);
       }
+      case ReplicationAction.KeepLog(boolean more) -> driver.keepLog(more);
       case ReplicationAction.Reply reply -> deliver(reply);
       case ReplicationAction.ReportEligibility result -> {
         eligibility = Optional.of(result);

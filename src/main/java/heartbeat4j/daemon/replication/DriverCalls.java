@@ -86,6 +86,10 @@ final class DriverCalls {
     }
   }
 
+  void keepLog(boolean more) {
+    driver.keepLog(more);
+  }
+
   private static String describeInternalError(Throwable error) {
     return "the database driver has failed with " + error;
   }

@@ -34,6 +34,9 @@ public interface DatabaseDriver extends AutoCloseable {
 
   DriverOperation.Outcome run(DriverOperation operation, Cluster cluster);
 
+  /** Does not block. The following inspections apply it in the background. */
+  void keepLog(boolean more);
+
   /** Ends the driver's own processes and sessions; the server keeps running. */
   @Override
   void close();

@@ -6,6 +6,7 @@ import heartbeat4j.protocol.replication.model.DatabaseState;
 import heartbeat4j.protocol.replication.model.DatabaseState.Data;
 import heartbeat4j.protocol.replication.model.DriverOperation;
 import heartbeat4j.protocol.replication.model.DriverOperation.Outcome;
+import heartbeat4j.protocol.replication.model.LogPosition;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -29,6 +30,7 @@ final class PostgresqlDriver implements DatabaseDriver {
   private final ServerInspector inspector;
   private final ReservedConnection reserved = new ReservedConnection(monitor);
   private final BacklogArchiver archiver = new BacklogArchiver();
+  private final KeepSizeUpdater keepSize = new KeepSizeUpdater(control);
 
   /** The server that has last been asked to promote itself. Guarded by {@link #order}. */
   private Optional<ClusterProcesses.Entry> promoted = Optional.empty();
@@ -49,16 +51,24 @@ final class PostgresqlDriver implements DatabaseDriver {
   @Override
   public DatabaseState inspect(Cluster cluster) throws IOException {
     try {
-      DatabaseState state = inspector.inspect(cluster);
+      DatabaseState state = inspector.inspect(cluster, keepSize.isRaised());
       Optional<PostgresqlCluster> inspected = inspector.cluster();
       if (inspected.isPresent()) {
         reserved.update(inspected.get(), state, cluster);
         archiver.startIfDue(inspected.get());
+        if (state.isRunning() && !state.logEnd().equals(LogPosition.NONE)) {
+          keepSize.startIfDue(inspected.get());
+        }
       }
       return state;
     } catch (UncheckedIOException e) {
       throw e.getCause();
     }
+  }
+
+  @Override
+  public void keepLog(boolean more) {
+    keepSize.setRaised(more);
   }
 
   @Override

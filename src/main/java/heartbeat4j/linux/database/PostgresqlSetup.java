@@ -174,6 +174,7 @@ public final class PostgresqlSetup {
         cluster.config().without(settings.directory().resolve(ManagedSettings.GENERAL));
     settings.write(ManagedSettings.GENERAL, ReplicationDefaults.settings(operators, timeout));
     cluster.write(rulesFile.toRealPath(), rules, "rw-r-----");
+    new KeepSize(cluster.reloaded()).initialize();
     cluster.write(
         instance.passwordFile(), PASSWORD_PREFIX + password + "\n", PostgresqlCluster.PRIVATE_MODE);
     disableAutomaticStarts(cluster);
@@ -207,6 +208,10 @@ public final class PostgresqlSetup {
     if (ServerControl.requireUsable(cluster) != DatabaseState.Data.PRIMARY) {
       throw new IOException("cluster " + instance + " is a replica");
     }
+    // No daemon keeps the log for the first copies.
+    KeepSize keepSize = new KeepSize(cluster);
+    keepSize.store(keepSize.fit(KeepSize.RAISED));
+    control.reload(cluster);
     startAndWait(cluster);
     if (new SetupSurvey(cluster, control).needsRestart()) {
       control.stop(cluster);

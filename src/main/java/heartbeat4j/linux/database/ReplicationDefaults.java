@@ -6,8 +6,6 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** The settings that replication needs on every node, given those of the operator. */
 final class ReplicationDefaults {
@@ -15,7 +13,6 @@ final class ReplicationDefaults {
   static final int SENDERS_MIN = 10;
 
   private static final Set<String> LOOPBACK = Set.of("", "localhost", "127.0.0.1", "::1");
-  private static final Pattern SIZE = Pattern.compile("\\s*([0-9]+(?:\\.[0-9]*)?)\\s*(\\w*)\\s*");
 
   private ReplicationDefaults() {}
 
@@ -31,9 +28,6 @@ final class ReplicationDefaults {
     if (operators.number("max_wal_senders", SENDERS_MIN) < SENDERS_MIN) {
       settings.put("max_wal_senders", Integer.toString(SENDERS_MIN));
     }
-    if (megabytes(operators.value("wal_keep_size").orElse("0")) <= 1024) {
-      settings.put("wal_keep_size", "1GB");
-    }
     // It has no effect with checksums. It is set regardless, because a copy may have none.
     settings.put("wal_log_hints", "on");
     settings.put("hot_standby", "on");
@@ -46,21 +40,5 @@ final class ReplicationDefaults {
   static boolean isOnlyLoopback(String listenAddresses) {
     return Arrays.stream(listenAddresses.split(",", -1))
         .allMatch(it -> LOOPBACK.contains(it.strip()));
-  }
-
-  private static double megabytes(String size) {
-    Matcher matcher = SIZE.matcher(size);
-    if (!matcher.matches()) {
-      return 0;
-    }
-    int exponent =
-        switch (matcher.group(2)) {
-          case "B" -> -20;
-          case "kB" -> -10;
-          case "GB" -> 10;
-          case "TB" -> 20;
-          default -> 0;
-        };
-    return Math.scalb(Double.parseDouble(matcher.group(1)), exponent);
   }
 }

@@ -29,7 +29,8 @@ final class ServerInspector {
     this.monitor = monitor;
   }
 
-  synchronized DatabaseState inspect(DatabaseDriver.Cluster members) throws IOException {
+  synchronized DatabaseState inspect(DatabaseDriver.Cluster members, boolean keepsMoreLog)
+      throws IOException {
     if (cachedCluster.isEmpty() || !PathStamp.areCurrent(cachedCluster.get().config().stamps())) {
       cachedCluster = PostgresqlCluster.load(instance);
     }
@@ -41,7 +42,9 @@ final class ServerInspector {
       return new DatabaseState(
               Data.NONE, Activity.STOPPED, "", none, none, "", "", false, Optional.empty())
           .withChecks(
-              ServerReadiness.of(List.of(HostChecks.describeAbsence(instance, members.self()))), 0);
+              ServerReadiness.of(List.of(HostChecks.describeAbsence(instance, members.self()))),
+              0,
+              0);
     }
     PostgresqlCluster cluster = cachedCluster.get();
     Optional<Postmaster> postmaster = control.find(cluster);
@@ -59,7 +62,9 @@ final class ServerInspector {
       progress.sample(postmaster.orElseThrow());
     }
     return state.withChecks(
-        checks.evaluate(cluster, postmaster, state, monitor, members), progress.ticks());
+        checks.evaluate(cluster, postmaster, state, monitor, members),
+        progress.ticks(),
+        keepsMoreLog ? new KeepSize(cluster).configured() << 20 : 0);
   }
 
   /** The cluster as the last inspection has loaded it. */

@@ -104,7 +104,7 @@ record SourceServer(
     long common = Math.min(end.offset(), fork.orElse(end.offset()));
     if (common < oldestOffset) {
       return new Outcome.NeedsCopy(
-          "%s no longer has the log from %s on; a larger wal_keep_size keeps more"
+          "%s no longer has the log from %s on"
               .formatted(address, WalDirectory.formatOffset(common)));
     }
     return common < end.offset() ? new Outcome.Diverged() : Outcome.DONE;

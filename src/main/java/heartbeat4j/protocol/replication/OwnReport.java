@@ -25,10 +25,12 @@ final class OwnReport {
 
   private final ReplicationContext context;
   private final EligibilityCheck eligibility;
+  private final LogRetention retention;
   private Optional<ReplicationMessage.Report> latest = Optional.empty();
   private Moment dueAt = Moment.LONG_AGO;
 
-  OwnReport(ReplicationContext context, EligibilityCheck eligibility) {
+  OwnReport(ReplicationContext context, EligibilityCheck eligibility, LogRetention retention) {
+    this.retention = retention;
     this.context = context;
     this.eligibility = eligibility;
   }
@@ -52,7 +54,8 @@ final class OwnReport {
                 .latest()
                 .filter(_ -> context.settings().keepsData())
                 .map(it -> it.state().readiness())
-                .orElse(ServerReadiness.NONE));
+                .orElse(ServerReadiness.NONE),
+            retention.keptLog());
     boolean changed = latest.filter(it -> showsSameState(it, report)).isEmpty();
     latest = Optional.of(report);
     if (changed || now.hasReached(dueAt)) {

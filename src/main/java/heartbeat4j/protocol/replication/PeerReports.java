@@ -2,6 +2,7 @@ package heartbeat4j.protocol.replication;
 
 import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.replication.model.KeptLog;
 import heartbeat4j.protocol.replication.model.LogPosition;
 import heartbeat4j.protocol.replication.model.ReplicationEvent;
 import heartbeat4j.protocol.replication.model.ReplicationMessage;
@@ -64,6 +65,12 @@ final class PeerReports {
     return Optional.ofNullable(byMember.get(member))
         .map(it -> it.report().readiness())
         .orElse(ServerReadiness.NONE);
+  }
+
+  KeptLog keptLogOf(NodeName member) {
+    return Optional.ofNullable(byMember.get(member))
+        .map(it -> it.report().keptLog())
+        .orElse(KeptLog.NONE);
   }
 
   void retain(List<NodeName> members) {

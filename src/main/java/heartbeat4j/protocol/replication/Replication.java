@@ -42,6 +42,7 @@ public final class Replication {
   private final EligibilityCheck eligibility;
   private final StatusCalls statusCalls;
   private final ForcedAcceptance forcedAcceptance;
+  private final LogRetention retention;
   private final OwnReport report;
   private final StopDelay stopDelay;
   private final SortedMap<NodeName, Moment> incompleteSince = new TreeMap<>();
@@ -70,7 +71,8 @@ public final class Replication {
     eligibility = new EligibilityCheck(now, context);
     statusCalls = new StatusCalls(now, context);
     forcedAcceptance = new ForcedAcceptance(context);
-    report = new OwnReport(context, eligibility);
+    retention = new LogRetention(context);
+    report = new OwnReport(context, eligibility, retention);
     stopDelay = new StopDelay(context);
   }
 
@@ -91,6 +93,7 @@ public final class Replication {
     }
     if (context.settings().keepsData()) {
       eligibility.update(now, isStarting());
+      retention.advance(now);
     }
     report.update(now, supervisor, keeper);
     return context.takeActions();

@@ -60,6 +60,7 @@ public final class DatabaseView {
       }
       TextLayout.wrap("", "  ", database.name() + ": " + database.summary()).forEach(lines::add);
       new StatusView(document, coloured).addTableIfNotEmpty(rows(database), lines);
+      database.describeKeptLog().ifPresent(it -> lines.add("").add(it));
     }
   }
 

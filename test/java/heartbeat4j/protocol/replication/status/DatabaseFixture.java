@@ -5,6 +5,7 @@ import heartbeat4j.daemon.control.status.StatusEditor;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.status.StatusDocument;
 import heartbeat4j.protocol.replication.model.Ballot;
+import heartbeat4j.protocol.replication.model.KeptLog;
 import heartbeat4j.protocol.replication.model.LogPosition;
 import heartbeat4j.protocol.replication.model.ReplicaLag;
 import heartbeat4j.protocol.replication.model.ReplicationMessage.Report;
@@ -65,6 +66,7 @@ public final class DatabaseFixture {
   private boolean confirmed = true;
   private boolean listsReplicas = true;
   private long lag;
+  private KeptLog keptLog = KeptLog.NONE;
 
   public DatabaseFixture seenBy(NodeName node) {
     self = node;
@@ -102,6 +104,11 @@ public final class DatabaseFixture {
 
   public DatabaseFixture lagging(long bytes) {
     lag = bytes;
+    return this;
+  }
+
+  public DatabaseFixture keepingLogFor(NodeName node, long bytes) {
+    keptLog = new KeptLog(List.of(node), bytes);
     return this;
   }
 
@@ -246,6 +253,7 @@ public final class DatabaseFixture {
         new ServerReadiness(
             unmet.getOrDefault(node, List.of()),
             checksums.getOrDefault(node, new TreeMap<>()),
-            List.of()));
+            List.of()),
+        node.equals(ALICE) ? keptLog : KeptLog.NONE);
   }
 }

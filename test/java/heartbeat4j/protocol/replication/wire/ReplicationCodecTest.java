@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.message.Message;
 import heartbeat4j.protocol.replication.model.Ballot;
+import heartbeat4j.protocol.replication.model.KeptLog;
 import heartbeat4j.protocol.replication.model.LogPosition;
 import heartbeat4j.protocol.replication.model.ReplicaLag;
 import heartbeat4j.protocol.replication.model.ReplicationMessage;
@@ -109,6 +110,17 @@ class ReplicationCodecTest {
         readinessIn(fields));
   }
 
+  @Test
+  void reportOfAReleaseWithoutKeptLogIsRead() {
+    List<Message.Text> fields = new ArrayList<>(ReplicationCodec.encode(DATABASE, report("")));
+    fields.removeIf(it -> it.name().matches("r_(kept|awaited)"));
+
+    var decoded =
+        (ReplicationMessage.Report) ReplicationCodec.decode(fields).orElseThrow().message();
+
+    assertEquals(KeptLog.NONE, decoded.keptLog());
+  }
+
   private static ServerReadiness readinessIn(List<Message.Text> fields) {
     return ((ReplicationMessage.Report) ReplicationCodec.decode(fields).orElseThrow().message())
         .readiness();
@@ -177,7 +189,8 @@ class ReplicationCodecTest {
         voters().keySet().stream()
             .map(node -> new ReplicaLag(node, random.nextBoolean(), random.nextLong()))
             .toList(),
-        readiness());
+        readiness(),
+        new KeptLog(List.copyOf(voters().keySet()), random.nextLong()));
   }
 
   private ServerReadiness readiness() {

@@ -16,6 +16,7 @@ import java.util.stream.Stream;
  * @param synchronous commits wait for a replica that streams and could become primary
  * @param record absent if this node has none
  * @param members the nodes that keep its data, in ha.cf order
+ * @param keptLog absent unless the primary keeps more log for a node that is away
  */
 public record DatabaseStatus(
     String name,
@@ -23,7 +24,8 @@ public record DatabaseStatus(
     String summary,
     boolean synchronous,
     Optional<Roles> record,
-    List<Member> members) {
+    List<Member> members,
+    Optional<Retention> keptLog) {
   private static final List<String> BYTE_UNITS = List.of("KiB", "MiB", "GiB", "TiB");
 
   public DatabaseStatus {
@@ -40,6 +42,13 @@ public record DatabaseStatus(
       long version, boolean confirmed, String primary, Optional<String> replica, long changedAt) {
     public boolean names(String node) {
       return primary.equals(node) || replica.equals(Optional.of(node));
+    }
+  }
+
+  /** How much log the primary keeps at most, and for which nodes. */
+  public record Retention(long bytes, List<String> nodes) {
+    public Retention {
+      nodes = List.copyOf(nodes);
     }
   }
 
@@ -141,7 +150,7 @@ public record DatabaseStatus(
         members.stream()
             .map(it -> new Member(it.node, it.role, it.state, "", it.behindBytes, it.canTakeOver))
             .toList();
-    return new DatabaseStatus(name, publicGroup, summary, synchronous, record, plain);
+    return new DatabaseStatus(name, publicGroup, summary, synchronous, record, plain, keptLog);
   }
 
   /** The role, state and lag of each node, the primary first. */
@@ -150,6 +159,19 @@ public record DatabaseStatus(
         .sorted(Comparator.comparing(it -> it.role().constant().orElse(Role.UNKNOWN)))
         .map(Member::describe)
         .collect(Collectors.joining(", "));
+  }
+
+  /** For example "alice keeps up to 18.0 GiB of log for bob". */
+  public Optional<String> describeKeptLog() {
+    return keptLog.flatMap(
+        kept ->
+            record.map(
+                it ->
+                    "%s keeps up to %s of log for %s"
+                        .formatted(
+                            it.primary(),
+                            formatBytes(kept.bytes()),
+                            String.join(", ", kept.nodes()))));
   }
 
   /** For example "512 B" or "1.5 MiB". */

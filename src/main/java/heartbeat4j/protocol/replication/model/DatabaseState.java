@@ -18,6 +18,8 @@ import java.util.Optional;
  * @param streaming it is a replica that receives the log from its upstream
  * @param primary present exactly if it is {@link Activity#READY} with {@link Data#PRIMARY}
  * @param progress changes while a recovery works, although the positions do not show it
+ * @param keptLogBytes the bound on the log after {@link ReplicationAction.KeepLog} has asked for
+ *     more; otherwise 0
  */
 public record DatabaseState(
     Data data,
@@ -30,7 +32,8 @@ public record DatabaseState(
     boolean streaming,
     Optional<Primary> primary,
     ServerReadiness readiness,
-    long progress) {
+    long progress,
+    long keptLogBytes) {
 
   /** The state before {@link #withChecks}. */
   public DatabaseState(
@@ -54,6 +57,7 @@ public record DatabaseState(
         streaming,
         primary,
         ServerReadiness.NONE,
+        0,
         0);
   }
 
@@ -120,7 +124,7 @@ public record DatabaseState(
       long flushed,
       long replayed) {}
 
-  public DatabaseState withChecks(ServerReadiness result, long recoveryProgress) {
+  public DatabaseState withChecks(ServerReadiness result, long recoveryProgress, long keptBytes) {
     return new DatabaseState(
         data,
         activity,
@@ -132,7 +136,8 @@ public record DatabaseState(
         streaming,
         primary,
         result,
-        recoveryProgress);
+        recoveryProgress,
+        keptBytes);
   }
 
   public boolean isRunning() {

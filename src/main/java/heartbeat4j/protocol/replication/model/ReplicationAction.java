@@ -18,6 +18,12 @@ public sealed interface ReplicationAction {
 
   record Run(long id, DriverOperation operation) implements ReplicationAction {}
 
+  /**
+   * From now on, the running server keeps as much log as its disk permits, or only the usual
+   * amount. It has no result, and delays no operation.
+   */
+  record KeepLog(boolean more) implements ReplicationAction {}
+
   /** Ends a request; the text is a clause for the operator, and may be empty. */
   record Reply(long id, ReplicationRequest.Result result, String text)
       implements ReplicationAction {}

@@ -42,7 +42,8 @@ public sealed interface ReplicationMessage {
       Optional<Boolean> eligible,
       LogPosition secured,
       List<ReplicaLag> lags,
-      ServerReadiness readiness)
+      ServerReadiness readiness,
+      KeptLog keptLog)
       implements ReplicationMessage {
     public Report {
       lags = List.copyOf(lags);

@@ -58,7 +58,21 @@ public final class DatabaseAssessment {
         summarize(),
         facts.hasSynchronousReplica(),
         view.record().map(this::toRoles),
-        view.settings().dataNodes().stream().map(this::toMember).toList());
+        view.settings().dataNodes().stream().map(this::toMember).toList(),
+        findKeptLog());
+  }
+
+  private Optional<DatabaseStatus.Retention> findKeptLog() {
+    return facts
+        .view()
+        .record()
+        .flatMap(it -> facts.reportOf(it.primary()))
+        .map(it -> it.keptLog())
+        .filter(it -> facts.isPrimaryRunning() && it.bytes() > 0 && !it.nodes().isEmpty())
+        .map(
+            it ->
+                new DatabaseStatus.Retention(
+                    it.bytes(), it.nodes().stream().map(NodeName::text).toList()));
   }
 
   private String summarize() {

@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.joining;
 
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.message.Message;
+import heartbeat4j.protocol.replication.model.KeptLog;
 import heartbeat4j.protocol.replication.model.LogPosition;
 import heartbeat4j.protocol.replication.model.ReplicaLag;
 import heartbeat4j.protocol.replication.model.ReplicationMessage;
@@ -151,11 +152,7 @@ public final class ReplicationCodec {
     Optional<NodeName> replica =
         fields.has("replica") ? Optional.of(fields.words("replica").node()) : Optional.empty();
     Words.require(!replica.equals(Optional.of(primary)));
-    List<NodeName> nodes = new ArrayList<>();
-    Words names = fields.words("nodes");
-    while (names.hasNext()) {
-      nodes.add(names.node());
-    }
+    List<NodeName> nodes = readNodes(fields.words("nodes"));
     return new ReplicationRecord(
         version,
         primary,
@@ -166,6 +163,14 @@ public final class ReplicationCodec {
         fields.words("position").position(),
         new Voters(readVoters(fields.words("voters")), readVoters(fields.words("former"))),
         versionAndTime.number());
+  }
+
+  private static List<NodeName> readNodes(Words words) throws MalformedException {
+    List<NodeName> nodes = new ArrayList<>();
+    while (words.hasNext()) {
+      nodes.add(words.node());
+    }
+    return nodes;
   }
 
   private static String formatVoters(SortedMap<NodeName, Long> voters) {
@@ -197,6 +202,8 @@ public final class ReplicationCodec {
                 it -> Words.of(it.node()) + " " + flag(it.streaming()) + " " + Words.of(it.bytes()))
             .collect(joining(" ")));
     addReadiness(fields, report.readiness());
+    fields.add("awaited", report.keptLog().nodes().stream().map(Words::of).collect(joining(" ")));
+    fields.add("kept", Words.of(report.keptLog().bytes()));
   }
 
   private static void addReadiness(Fields fields, ServerReadiness readiness) {
@@ -250,7 +257,10 @@ public final class ReplicationCodec {
             : Optional.empty(),
         fields.words("secured").position(),
         lags,
-        readReadiness(fields));
+        readReadiness(fields),
+        fields.has("kept")
+            ? new KeptLog(readNodes(fields.words("awaited")), fields.words("kept").number())
+            : KeptLog.NONE);
   }
 
   private static ServerReadiness readReadiness(Fields fields) throws MalformedException {
