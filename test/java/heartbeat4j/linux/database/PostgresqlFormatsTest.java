@@ -142,21 +142,38 @@ class PostgresqlFormatsTest {
   @Test
   void logUpToTheForkCanFollowAndLogBeyondItHasDiverged() {
     String text = "1\t0/3000\tno target\n\n3\t0/5000\treason\n";
+    SourceServer source = new SourceServer("a:1", "7", at(4, 0x6000), 4, 0x2000, text);
+
+    assertEquals(Outcome.DONE, source.compare(at(1, 0x3000)));
+    assertEquals(Outcome.DONE, source.compare(at(4, 0x6000)));
+    assertEquals(new Outcome.Diverged(), source.compare(at(1, 0x3008)));
+    assertInstanceOf(Outcome.NeedsCopy.class, source.compare(at(1, 0x1000)));
+  }
+
+  @Test
+  void onlyALogThatAFailoverCanLeaveBehindIsTheClustersOwn() {
+    String text = "1\t0/3000\tno target\n\n3\t0/5000\treason\n";
     TimelineHistory history = TimelineHistory.parse(text);
     SourceServer source = new SourceServer("a:1", "7", at(4, 0x6000), 4, 0x2000, text);
-    TimelineHistory otherThird = TimelineHistory.parse("1\t0/2800\treason\n");
+    TimelineHistory other = TimelineHistory.parse("1\t0/2800\treason\n");
 
-    assertEquals(Outcome.DONE, source.compare(at(1, 0x3000), FIRST, true));
-    assertEquals(Outcome.DONE, source.compare(at(4, 0x6000), history, false));
-    assertEquals(new Outcome.Diverged(), source.compare(at(1, 0x3008), FIRST, true));
-    assertEquals(new Outcome.Diverged(), source.compare(at(2, 0x2900), otherThird, true));
-    for (Outcome outcome :
+    for (Optional<String> own :
         List.of(
-            source.compare(at(1, 0x1000), FIRST, false),
-            source.compare(at(3, 0x4000), otherThird, false),
-            source.compare(at(4, 0x6008), history, false),
-            source.compare(at(4, 0x5800), history, true))) {
-      assertInstanceOf(Outcome.NeedsCopy.class, outcome);
+            source.findForeignHistory(at(1, 0x3000), FIRST, true),
+            source.findForeignHistory(at(1, 0x3008), FIRST, true),
+            source.findForeignHistory(at(1, 0x2800), FIRST, false),
+            source.findForeignHistory(at(4, 0x6000), history, false))) {
+      assertEquals(Optional.empty(), own);
+    }
+    for (Optional<String> foreign :
+        List.of(
+            source.findForeignHistory(at(1, 0x2800), FIRST, true),
+            source.findForeignHistory(at(2, 0x2900), other, true),
+            source.findForeignHistory(at(5, 0x2900), other, true),
+            source.findForeignHistory(at(3, 0x4000), other, false),
+            source.findForeignHistory(at(4, 0x6008), history, false),
+            source.findForeignHistory(at(4, 0x5800), history, true))) {
+      assertTrue(foreign.isPresent());
     }
   }
 

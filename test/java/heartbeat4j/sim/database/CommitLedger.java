@@ -254,6 +254,7 @@ final class CommitLedger {
     directory.acceptedLosses = ++acceptedLosses;
     directory.substitutedAt = Optional.empty();
     directory.corrupt = false;
+    directory.recoveredByOperator = false;
     newest = newest.lastSharedWith(directory.flushed).orElse(directory.flushed.upTo(0));
     database.trace("world", "the commits after %s are given up".formatted(newest));
   }
@@ -271,7 +272,8 @@ final class CommitLedger {
     LogPosition known = directory.substitutedAt.get();
     boolean recent =
         directory.systemId.equals(record.lineage().systemId())
-            && directory.flushed.position().hasReached(known);
+            && !directory.replaced
+            && directory.hasPosition(known);
     require(
         database.excuse(Exemption.RECENT_DIRECTORY, recent),
         "%s becomes primary at %s s with foreign or outdated %s; the record had reached %s",
@@ -297,6 +299,12 @@ final class CommitLedger {
         result.substitutedAt.isEmpty(),
         "%s reads from a foreign or outdated directory at %s s",
         server.name(),
+        now());
+    require(
+        !rewinding || !(local.replaced || local.recoveredByOperator),
+        "%s rewinds its restored %s at %s s",
+        server.name(),
+        local,
         now());
     if (local.isUsable() && !local.corrupt && belongsToLineage(local)) {
       Optional<WalRecord> held = local.flushed.lastSharedWith(newest);

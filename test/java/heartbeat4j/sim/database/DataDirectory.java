@@ -37,6 +37,12 @@ final class DataDirectory {
    */
   Optional<LogPosition> substitutedAt = Optional.empty();
 
+  /** The driver sees that it is not the directory that the cluster has last used on its host. */
+  boolean replaced;
+
+  /** An operator's recovery has begun its timeline. Only checks read it. */
+  boolean recoveredByOperator;
+
   DataDirectory(Data data, String systemId, WalRecord log) {
     this.data = data;
     this.systemId = systemId;
@@ -59,11 +65,29 @@ final class DataDirectory {
     copy.corrupt = corrupt;
     copy.acceptedLosses = acceptedLosses;
     copy.substitutedAt = substitutedAt;
+    copy.replaced = replaced;
+    copy.recoveredByOperator = recoveredByOperator;
     return copy;
   }
 
+  /** A recovery ends, and continues the log as a primary on a timeline after that one. */
+  void beginTimelineAfter(long timeline) {
+    highestTimeline = Math.max(highestTimeline, timeline) + 1;
+    written = written.beginTimeline(highestTimeline);
+    flushed = written;
+    data = Data.PRIMARY;
+    upstream = "";
+  }
+
   boolean isUsable() {
-    return data == Data.PRIMARY || data == Data.REPLICA;
+    return data.isUsable();
+  }
+
+  /** Whether its log has that position, as far as numbers can show it. */
+  boolean hasPosition(LogPosition position) {
+    return flushed.position().hasReached(position)
+        && flushed.timeline().endOf(position.timeline()).orElse(Long.MAX_VALUE)
+            >= position.offset();
   }
 
   /** Whether the record, and all before it, would survive a power cut here. */

@@ -56,6 +56,8 @@ public final class DatabaseChaos {
     repeat(4, 6, "OPERATOR runs ha replica copy", it -> copy(it.name()));
     repeat(5, 10, "OPERATOR runs ha replica accept-loss", it -> acceptLoss(database, it.name()));
     beginHostConditions();
+    DatabaseRestores restores = new DatabaseRestores(database, random);
+    repeat(4, 10, "OPERATOR may restore a backup", restores::restoreAtRandom);
   }
 
   private void beginHostConditions() {
@@ -153,8 +155,15 @@ public final class DatabaseChaos {
         switch (random.nextInt(4)) {
           case 0 -> DataDirectory.empty();
           case 1 -> foreignDirectory();
-          default -> any(backups).copy();
+          default -> copyOf(any(backups));
         });
+  }
+
+  /** The driver recognises a copy of the files, unless the server has not been started since. */
+  private DataDirectory copyOf(DataDirectory backup) {
+    DataDirectory copy = backup.copy();
+    copy.replaced |= random.nextBoolean();
+    return copy;
   }
 
   static DataDirectory foreignDirectory() {

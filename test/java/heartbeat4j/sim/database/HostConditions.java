@@ -43,6 +43,9 @@ final class HostConditions {
   /** Cleared when the server ends. */
   boolean programReplaced;
 
+  /** A test can turn off the driver's search for a foreign history, to test another rule alone. */
+  boolean comparesHistories = true;
+
   HostConditions(SimulatedDatabase database) {
     this.database = database;
   }

@@ -86,7 +86,8 @@ final class Saboteur {
                 primary.hazard())),
         state.readiness(),
         state.progress(),
-        state.keptLogBytes());
+        state.keptLogBytes(),
+        state.origin());
   }
 
   private static Session at(Session session, long offset) {

@@ -62,6 +62,10 @@ final class SimulatedDriver {
       case DriverOperation.Promote _ -> finish.accept(outcome(server.promote()));
       case DriverOperation.Checkpoint _ -> checkpoint(finish);
       case DriverOperation.Follow(String address) -> finish.accept(follow(address));
+      case DriverOperation.Detach _ -> finish.accept(canWrite() ? detach() : UNWRITABLE);
+      case DriverOperation.Trust(boolean trusted) -> finish.accept(trust(trusted));
+      case DriverOperation.BeginTimeline(long last) ->
+          stop(_ -> after(300 * MILLISECOND, () -> finish.accept(beginTimeline(last))));
       case DriverOperation.Compare(Source source) ->
           finish.accept(find(source).map(this::compare).orElse(NO_SOURCE));
       case DriverOperation.Rewind(Source source) -> rewind(source, finish);
@@ -139,12 +143,31 @@ final class SimulatedDriver {
     return start();
   }
 
+  private Outcome detach() {
+    server.directory().upstream = "";
+    server.reload();
+    return Outcome.DONE;
+  }
+
+  private Outcome trust(boolean trusted) {
+    server.directory().replaced = !trusted;
+    return Outcome.DONE;
+  }
+
+  private Outcome beginTimeline(long lastTimeline) {
+    if (server.isRunning() || !server.directory().isUsable()) {
+      return outcome(false);
+    }
+    server.directory().beginTimelineAfter(lastTimeline);
+    return trust(true);
+  }
+
   private Optional<DataDirectory> find(Source source) {
     return database
         .findPrimary(server, source.address())
         .map(SimulatedServer::directory)
         .filter(it -> it.systemId.equals(source.systemId()))
-        .filter(it -> it.flushed.position().hasReached(source.position()));
+        .filter(it -> it.hasPosition(source.position()));
   }
 
   private Outcome compare(DataDirectory source) {
@@ -152,10 +175,23 @@ final class SimulatedDriver {
     if (!local.isUsable() || !local.systemId.equals(source.systemId)) {
       return new Outcome.NeedsCopy("the data is missing, damaged or foreign");
     }
+    if (server.host().comparesHistories && hasForeignHistory(local, source)) {
+      return new Outcome.ForeignHistory("no failover has left this log behind");
+    }
     if (local.flushed.end() > Math.min(forkFrom(source), source.flushed.end())) {
       return new Outcome.Diverged();
     }
     return local.flushed.end() < source.keptFrom ? LOG_IS_GONE : Outcome.DONE;
+  }
+
+  private static boolean hasForeignHistory(DataDirectory local, DataDirectory source) {
+    Timeline own = local.flushed.timeline();
+    Timeline theirs = source.flushed.timeline();
+    Optional<Long> fork = theirs.endOf(own.number());
+    return fork.isEmpty()
+        || !own.forks()
+            .equals(theirs.forks().stream().filter(it -> it.timeline() < own.number()).toList())
+        || (local.data == Data.PRIMARY && local.flushed.end() < fork.get());
   }
 
   private long forkFrom(DataDirectory source) {
@@ -205,6 +241,7 @@ final class SimulatedDriver {
   private static DataDirectory replicaOf(DataDirectory source) {
     DataDirectory result = source.copy();
     result.data = Data.REPLICA;
+    result.replaced = false;
     return result;
   }
 }

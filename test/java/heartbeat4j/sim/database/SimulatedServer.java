@@ -4,6 +4,7 @@ import static heartbeat4j.sim.world.Time.MILLISECOND;
 import static heartbeat4j.sim.world.Time.SECOND;
 
 import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.replication.model.DataOrigin;
 import heartbeat4j.protocol.replication.model.DatabaseState;
 import heartbeat4j.protocol.replication.model.DatabaseState.Activity;
 import heartbeat4j.protocol.replication.model.DatabaseState.Data;
@@ -299,10 +300,7 @@ public final class SimulatedServer {
     }
     database.ledger().onBecomingPrimary(this);
     phase = Phase.READY;
-    directory.data = Data.PRIMARY;
-    directory.upstream = "";
-    directory.written = directory.written.beginTimeline(++directory.highestTimeline);
-    directory.flushed = directory.written;
+    directory.beginTimelineAfter(0);
     database.trace(name, "server is promoted at " + directory.flushed);
     database.surroundings().onRoleChanged(name);
   }
@@ -522,7 +520,10 @@ public final class SimulatedServer {
         ready && !replica ? Optional.of(inspectPrimary()) : Optional.empty(),
         host.report(isRunning(), stalled),
         isRunning() ? Math.min(database.now(), recoveryEndsAt) : 0,
-        keepsMoreLog ? 1L << 34 : 0);
+        keepsMoreLog ? 1L << 34 : 0,
+        new DataOrigin(
+            directory.replaced && directory.isUsable(),
+            known ? directory.flushed.timeline().forks() : List.of()));
   }
 
   void keepLog(boolean more) {

@@ -1,5 +1,8 @@
 package heartbeat4j.sim.database;
 
+import heartbeat4j.protocol.replication.model.LogPosition;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -17,6 +20,15 @@ record Timeline(long number, long begin, Optional<Timeline> parent) {
       return Optional.of(Long.MAX_VALUE);
     }
     return parent.flatMap(it -> it.number == wanted ? Optional.of(begin) : it.endOf(wanted));
+  }
+
+  /** Where this history has left each of its ancestors. */
+  List<LogPosition> forks() {
+    List<LogPosition> forks = new ArrayList<>();
+    for (Timeline it = this; it.parent.isPresent(); it = it.parent.get()) {
+      forks.add(new LogPosition(it.parent.get().number, it.begin));
+    }
+    return forks;
   }
 
   /** The offset up to which the two histories claim to be the same. */

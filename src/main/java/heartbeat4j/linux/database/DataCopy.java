@@ -88,6 +88,7 @@ final class DataCopy {
       throw e;
     }
     Optional<Path> former = swap();
+    new DataIdentity(cluster).trust();
     cluster.removeRewindMarker();
     new ManagedSettings(cluster).follow(source.address(), self);
     new ReplicaTimeline(cluster.reloaded()).clear();

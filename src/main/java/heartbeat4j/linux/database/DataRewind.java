@@ -49,9 +49,8 @@ final class DataRewind {
 
   Outcome compare(Source source) throws IOException {
     Data data = cluster.data();
-    boolean usable = data == Data.PRIMARY || data == Data.REPLICA;
     WalDirectory wal = new WalDirectory(cluster);
-    Optional<LogPosition> end = usable ? wal.findEnd() : Optional.empty();
+    Optional<LogPosition> end = data.isUsable() ? wal.findEnd() : Optional.empty();
     SourceServer server = SourceServer.verify(cluster, source);
     if (end.isEmpty()) {
       return new Outcome.NeedsCopy(
@@ -63,7 +62,12 @@ final class DataRewind {
     // A fresh copy has its source's control file.
     boolean ownRecords =
         !PathStamp.exists(cluster.backupLabel()) && !ControlData.require(cluster).wasReplica();
-    Outcome outcome = server.compare(end.get(), wal.history(end.get().timeline()), ownRecords);
+    Optional<String> foreign =
+        server.findForeignHistory(end.get(), wal.history(end.get().timeline()), ownRecords);
+    if (foreign.isPresent()) {
+      return new Outcome.ForeignHistory(foreign.get());
+    }
+    Outcome outcome = server.compare(end.get());
     if (outcome instanceof Outcome.Done) {
       new ReplicaTimeline(cluster).advanceTo(server);
     }
@@ -79,6 +83,9 @@ final class DataRewind {
     }
     if (!(comparison instanceof Outcome.Diverged)) {
       return comparison;
+    }
+    if (new DataIdentity(cluster).isReplaced()) {
+      return new Outcome.NeedsCopy(cluster.dataDirectory() + " has been restored or replaced");
     }
     if (PathStamp.exists(cluster.backupLabel())) {
       return new Outcome.NeedsCopy("the data has not been started since its last rewind or copy");
@@ -208,6 +215,7 @@ final class DataRewind {
     if (first.find() && !PathStamp.exists(cluster.walDirectory().resolve(first.group(1)))) {
       return new Outcome.NeedsCopy("the rewound data needs the removed segment " + first.group(1));
     }
+    new DataIdentity(cluster).trust();
     cluster.removeRewindMarker();
     return Outcome.DONE;
   }

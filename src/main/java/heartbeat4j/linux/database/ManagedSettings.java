@@ -41,7 +41,7 @@ final class ManagedSettings {
    * A restore from a backup leaves these behind, and a primary ignores them. A replica would still
    * confirm the commits after such a target, and discard them when it is promoted.
    */
-  private static final List<String> RECOVERY_TARGETS =
+  static final List<String> RECOVERY_TARGETS =
       List.of(
           "recovery_target",
           "recovery_target_lsn",
@@ -163,16 +163,28 @@ final class ManagedSettings {
   void setTimeline(Optional<Long> timeline) throws IOException {
     Path file = directory().resolve(UPSTREAM);
     PostgresqlConfig config = cluster.readConfig();
-    Map<String, String> settings = new LinkedHashMap<>();
-    config.assignments().stream()
-        .filter(it -> it.file().equals(file))
-        .forEach(it -> settings.put(it.name(), it.value()));
+    Map<String, String> settings = upstreamSettings(config);
     settings.remove(ReplicaTimeline.SETTING);
     timeline
         .map(String::valueOf)
         .or(() -> config.without(file).find(ReplicaTimeline.SETTING).map(_ -> "latest"))
         .ifPresent(it -> settings.put(ReplicaTimeline.SETTING, it));
     write(UPSTREAM, settings);
+  }
+
+  /** Undoes the address of {@link #follow}. */
+  void detach() throws IOException {
+    Map<String, String> settings = upstreamSettings(cluster.config());
+    settings.put("primary_conninfo", "");
+    write(UPSTREAM, settings);
+  }
+
+  private Map<String, String> upstreamSettings(PostgresqlConfig config) {
+    Map<String, String> settings = new LinkedHashMap<>();
+    config.assignments().stream()
+        .filter(it -> it.file().equals(directory().resolve(UPSTREAM)))
+        .forEach(it -> settings.put(it.name(), it.value()));
+    return settings;
   }
 
   /**

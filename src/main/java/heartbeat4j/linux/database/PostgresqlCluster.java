@@ -141,6 +141,10 @@ record PostgresqlCluster(
     return dataDirectory.resolve("standby.signal");
   }
 
+  Path recoverySignal() {
+    return dataDirectory.resolve("recovery.signal");
+  }
+
   /** It exists from a rewind or copy until the server first starts. */
   Path backupLabel() {
     return dataDirectory.resolve("backup_label");
@@ -172,7 +176,9 @@ record PostgresqlCluster(
     if (PathStamp.exists(standbySignal())) {
       return Data.REPLICA;
     }
-    Data data = isInRecovery() ? Data.REPLICA : Data.PRIMARY;
+    Data role = isInRecovery() ? Data.REPLICA : Data.PRIMARY;
+    boolean restoring = PathStamp.exists(recoverySignal()) || PathStamp.exists(backupLabel());
+    Data data = restoring ? Data.RESTORING : role;
     return PathStamp.exists(rewindMarker()) ? Data.DAMAGED : data;
   }
 

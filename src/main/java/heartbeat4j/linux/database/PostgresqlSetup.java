@@ -212,6 +212,7 @@ public final class PostgresqlSetup {
     KeepSize keepSize = new KeepSize(cluster);
     keepSize.store(keepSize.fit(KeepSize.RAISED));
     control.reload(cluster);
+    new DataIdentity(cluster).trust();
     startAndWait(cluster);
     if (new SetupSurvey(cluster, control).needsRestart()) {
       control.stop(cluster);

@@ -152,6 +152,8 @@ final class ServerControl {
     return switch (data) {
       case NONE -> throw new IOException(cluster.dataDirectory() + " holds no data");
       case DAMAGED -> throw new IOException(cluster.dataDirectory() + " is damaged");
+      case RESTORING ->
+          throw new IOException(cluster.dataDirectory() + " is a backup that is being restored");
       case PRIMARY, REPLICA -> data;
     };
   }

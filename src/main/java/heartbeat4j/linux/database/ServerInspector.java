@@ -1,10 +1,12 @@
 package heartbeat4j.linux.database;
 
+import heartbeat4j.protocol.replication.model.DataOrigin;
 import heartbeat4j.protocol.replication.model.DatabaseState;
 import heartbeat4j.protocol.replication.model.DatabaseState.Activity;
 import heartbeat4j.protocol.replication.model.DatabaseState.Data;
 import heartbeat4j.protocol.replication.model.LogPosition;
 import heartbeat4j.protocol.replication.model.ServerReadiness;
+import heartbeat4j.protocol.replication.model.UnmetCondition;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -19,6 +21,9 @@ final class ServerInspector {
 
   private Optional<PostgresqlCluster> cachedCluster = Optional.empty();
   private Optional<StoppedData> cachedData = Optional.empty();
+
+  /** The last server that has been seen running on the cluster's own data directory. */
+  private Optional<ClusterProcesses.Entry> trustedServer = Optional.empty();
 
   /** The end of a stopped server's log, valid while the stamps are; empty for damaged data. */
   private record StoppedData(List<PathStamp> stamps, Optional<LogPosition> end) {}
@@ -44,7 +49,8 @@ final class ServerInspector {
           .withChecks(
               ServerReadiness.of(List.of(HostChecks.describeAbsence(instance, members.self()))),
               0,
-              0);
+              0,
+              DataOrigin.UNKNOWN);
     }
     PostgresqlCluster cluster = cachedCluster.get();
     Optional<Postmaster> postmaster = control.find(cluster);
@@ -61,10 +67,47 @@ final class ServerInspector {
     } else {
       progress.sample(postmaster.orElseThrow());
     }
+    ServerReadiness readiness =
+        state.data() == Data.RESTORING
+            ? ServerReadiness.of(List.of(describeUnfinishedRestore(postmaster)))
+            : checks.evaluate(cluster, postmaster, state, monitor, members);
     return state.withChecks(
-        checks.evaluate(cluster, postmaster, state, monitor, members),
+        readiness,
         progress.ticks(),
-        keepsMoreLog ? new KeepSize(cluster).configured() << 20 : 0);
+        keepsMoreLog ? new KeepSize(cluster).configured() << 20 : 0,
+        findOrigin(cluster, postmaster, state));
+  }
+
+  private UnmetCondition describeUnfinishedRestore(Optional<Postmaster> postmaster) {
+    String remedy =
+        postmaster.isPresent()
+            ? "let its recovery end (if it pauses at its target, call pg_wal_replay_resume())"
+            : "finish its recovery with pg_ctlcluster %d %s start"
+                .formatted(instance.version(), instance.name());
+    return new UnmetCondition(UnmetCondition.Kind.RESTORE_UNFINISHED, "", remedy);
+  }
+
+  private DataOrigin findOrigin(
+      PostgresqlCluster cluster, Optional<Postmaster> postmaster, DatabaseState state)
+      throws IOException {
+    if (!state.data().isUsable()) {
+      return DataOrigin.UNKNOWN;
+    }
+    DataIdentity identity = new DataIdentity(cluster);
+    Optional<ClusterProcesses.Entry> server = postmaster.map(Postmaster::process);
+    // A server that still answers has not been restored; somebody has deleted only the token.
+    boolean sameServer = state.activity() == Activity.READY && server.equals(trustedServer);
+    boolean replaced = identity.isReplaced();
+    if (!identity.isKnown() || (replaced && sameServer && state.data() == Data.PRIMARY)) {
+      identity.tryTrusting();
+      replaced = false;
+    }
+    if (!replaced) {
+      trustedServer = server;
+    }
+    long timeline = state.logEnd().timeline();
+    return new DataOrigin(
+        replaced, timeline > 1 ? new WalDirectory(cluster).history(timeline).forks() : List.of());
   }
 
   /** The cluster as the last inspection has loaded it. */
@@ -116,7 +159,7 @@ final class ServerInspector {
             && data == Data.REPLICA
             && progress.isIdle()
             && !postmaster.isStopping();
-    return waitingReplica || (activity == Activity.INACCESSIBLE && data != Data.DAMAGED)
+    return waitingReplica || (activity == Activity.INACCESSIBLE && data.isUsable())
         ? new WalDirectory(cluster).findEnd().orElse(LogPosition.NONE)
         : LogPosition.NONE;
   }
@@ -160,7 +203,7 @@ final class ServerInspector {
             PathStamp.of(cluster.controlFile()),
             PathStamp.of(cluster.walDirectory()));
     Data data = cluster.data();
-    if (data == Data.NONE || data == Data.DAMAGED) {
+    if (!data.isUsable()) {
       return describeFiles(cluster, members, data, Activity.STOPPED, LogPosition.NONE);
     }
     Optional<StoppedData> known = cachedData.filter(it -> it.stamps.equals(stamps));
@@ -177,10 +220,14 @@ final class ServerInspector {
       cachedData = settled ? known : Optional.empty();
     }
     Optional<LogPosition> end = known.get().end;
+    // A backup gets its log from the archive.
+    boolean backup =
+        PathStamp.exists(cluster.backupLabel()) && new DataIdentity(cluster).isReplaced();
+    Data withoutLog = backup ? Data.RESTORING : Data.DAMAGED;
     return describeFiles(
         cluster,
         members,
-        end.isPresent() ? data : Data.DAMAGED,
+        end.isPresent() ? data : withoutLog,
         Activity.STOPPED,
         end.orElse(LogPosition.NONE));
   }

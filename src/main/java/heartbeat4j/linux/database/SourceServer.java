@@ -1,5 +1,6 @@
 package heartbeat4j.linux.database;
 
+import heartbeat4j.protocol.replication.model.DataOrigin;
 import heartbeat4j.protocol.replication.model.DriverOperation;
 import heartbeat4j.protocol.replication.model.DriverOperation.Outcome;
 import heartbeat4j.protocol.replication.model.LogPosition;
@@ -37,7 +38,7 @@ record SourceServer(
         WHERE NOT pg_is_in_recovery()) present
       """;
 
-  /** Fails unless the server is a primary with the identifier, and has reached the position. */
+  /** Fails unless the server is a primary with the identifier, whose log has the position. */
   static SourceServer verify(PostgresqlCluster cluster, DriverOperation.Source source)
       throws IOException {
     List<List<String>> rows = query(cluster, source.address(), QUERY);
@@ -54,6 +55,12 @@ record SourceServer(
       throw new IOException(
           "the server at %s is at %s, before %s"
               .formatted(source.address(), server.flushed, source.position()));
+    }
+    if (new DataOrigin(false, TimelineHistory.parse(server.historyText).forks())
+        .forksBefore(source.position())) {
+      throw new IOException(
+          "the timeline of the server at %s forks off before %s"
+              .formatted(source.address(), source.position()));
     }
     return server;
   }
@@ -81,26 +88,36 @@ record SourceServer(
   }
 
   /**
-   * Decides whether a log of the same system can follow this server.
+   * Why a log of the same system cannot be what a failover has left behind. Only a node that has
+   * streamed a timeline is promoted, and only at a position that its primary has written.
    *
    * @param end read before this server's state
    * @param ancestors the history of that position's timeline
    * @param ownRecords the local server has last written that timeline itself, as a primary
    */
-  Outcome compare(LogPosition end, TimelineHistory ancestors, boolean ownRecords) {
+  Optional<String> findForeignHistory(
+      LogPosition end, TimelineHistory ancestors, boolean ownRecords) {
     boolean sameTimeline = end.timeline() == flushed.timeline();
     TimelineHistory history = TimelineHistory.parse(historyText);
     Optional<Long> fork = history.endOf(end.timeline());
     if (!sameTimeline && fork.isEmpty()) {
-      return new Outcome.Diverged();
+      return Optional.of(
+          "its timeline %d is not in the history of %s".formatted(end.timeline(), address));
     }
     // pg_rewind compares only the numbers of the timelines, and would do nothing here.
     if (!ancestors.equals(history.before(end.timeline()))
         || (sameTimeline && (ownRecords || !flushed.hasReached(end)))) {
-      return new Outcome.NeedsCopy(
+      return Optional.of(
           "this node and %s have written timeline %d independently"
               .formatted(address, end.timeline()));
     }
+    return fork.filter(it -> ownRecords && end.offset() < it)
+        .map(_ -> "its log ends before the position at which %s has taken over".formatted(address));
+  }
+
+  /** Decides whether a log without a foreign history can follow this server. */
+  Outcome compare(LogPosition end) {
+    Optional<Long> fork = TimelineHistory.parse(historyText).endOf(end.timeline());
     long common = Math.min(end.offset(), fork.orElse(end.offset()));
     if (common < oldestOffset) {
       return new Outcome.NeedsCopy(

@@ -1,5 +1,6 @@
 package heartbeat4j.protocol.replication;
 
+import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.replication.model.ReplicationAction;
 import heartbeat4j.protocol.replication.model.ReplicationRecord;
@@ -22,10 +23,12 @@ final class ForcedAcceptance {
   private record Pending(long id, long shownVersion, Optional<Long> lineage) {}
 
   private final ReplicationContext context;
+  private final TimelineStart timeline;
   private Optional<Pending> pending = Optional.empty();
 
-  ForcedAcceptance(ReplicationContext context) {
+  ForcedAcceptance(ReplicationContext context, TimelineStart timeline) {
     this.context = context;
+    this.timeline = timeline;
   }
 
   boolean isNeededFor(AcceptLoss request) {
@@ -46,7 +49,7 @@ final class ForcedAcceptance {
     pending = pending.filter(it -> it.id() != id);
   }
 
-  void advance() {
+  void advance(Moment now) {
     if (pending.isEmpty()) {
       return;
     }
@@ -56,7 +59,8 @@ final class ForcedAcceptance {
           .register()
           .chosen()
           .filter(it -> it.lineage().number() == request.lineage().get())
-          .ifPresent(this::onStored);
+          .flatMap(_ -> timeline.ending(now))
+          .ifPresent(it -> end(it.result(), it.text()));
     } else {
       context.server().current().ifPresent(observed -> decide(request, observed));
     }
@@ -72,6 +76,7 @@ final class ForcedAcceptance {
     // The missing members may know later lineages. The clock gives a higher number than theirs.
     long known = Math.max(request.shownVersion(), context.peers().floorLineage());
     long version = Math.max(known + 1, context.wallSeconds());
+    timeline.expect(version);
     context
         .register()
         .force(
@@ -113,11 +118,6 @@ final class ForcedAcceptance {
                 ("%s is online, and the newest known record says that it has all commits; run this"
                         + " command there, or stop heartbeat there if its data is unusable")
                     .formatted(member));
-  }
-
-  private void onStored(ReplicationRecord record) {
-    LossAcceptance.logAcceptance(context, record);
-    end(Result.SUCCEEDED, "");
   }
 
   private void end(Result result, String text) {

@@ -94,6 +94,7 @@ final class LocalServer {
       case DriverOperation.Outcome.Done _ -> Optional.empty();
       case DriverOperation.Outcome.Failed(String reason) -> Optional.of(reason);
       case DriverOperation.Outcome.NeedsCopy(String reason) -> Optional.of(reason);
+      case DriverOperation.Outcome.ForeignHistory(String reason) -> Optional.of(reason);
       case DriverOperation.Outcome.Diverged _ ->
           Optional.of("it has changes that the primary lacks");
     };

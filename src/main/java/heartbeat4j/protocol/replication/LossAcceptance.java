@@ -2,7 +2,6 @@ package heartbeat4j.protocol.replication;
 
 import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeName;
-import heartbeat4j.protocol.model.Notice;
 import heartbeat4j.protocol.replication.model.DatabaseState;
 import heartbeat4j.protocol.replication.model.DatabaseState.Data;
 import heartbeat4j.protocol.replication.model.LogPosition;
@@ -25,14 +24,17 @@ final class LossAcceptance implements RequestTask {
   static final String CHANGED = "the situation has changed meanwhile; check it with ha replica";
 
   private final ReplicationContext context;
+  private final TimelineStart timeline;
   private final long shownVersion;
   private Optional<Proposal> proposal = Optional.empty();
 
   /** The lineages that its attempts have proposed; an attempt without an answer may have won. */
   private final Set<Long> created = new TreeSet<>();
 
-  LossAcceptance(ReplicationContext context, ReplicationRequest.AcceptLoss request) {
+  LossAcceptance(
+      ReplicationContext context, TimelineStart timeline, ReplicationRequest.AcceptLoss request) {
     this.context = context;
+    this.timeline = timeline;
     this.shownVersion = request.version();
     context.server().invalidate();
   }
@@ -40,7 +42,7 @@ final class LossAcceptance implements RequestTask {
   @Override
   public Optional<Ending> advance(Moment now) {
     if (proposal.isPresent()) {
-      return proposal.get().result().flatMap(this::onResult);
+      return proposal.get().result().flatMap(it -> onResult(now, it));
     }
     Optional<ServerInspection> observed = context.server().current();
     Optional<String> refusal = observed.flatMap(this::findRefusal);
@@ -61,6 +63,10 @@ final class LossAcceptance implements RequestTask {
       return Optional.of(
           "no majority of the members is online; start more of them, or see"
               + " \"Run without a majority\" in the manual");
+    }
+    if (context.isRestored(observed)) {
+      // The purpose of a restore is to give up commits that other nodes still have.
+      return Optional.empty();
     }
     for (var report : context.peers().all().entrySet()) {
       NodeName node = report.getKey();
@@ -87,6 +93,10 @@ final class LossAcceptance implements RequestTask {
     if (state.data() == Data.NONE || state.data() == Data.DAMAGED || context.isForeign(observed)) {
       return Optional.of("this node has no usable data of this database");
     }
+    if (state.data() == Data.RESTORING) {
+      return Optional.of(
+          "the recovery of the restored backup has not ended; ha replica shows the next step");
+    }
     if (state.logEnd().equals(LogPosition.NONE)) {
       return Optional.of("the local server does not answer");
     }
@@ -97,19 +107,11 @@ final class LossAcceptance implements RequestTask {
     return context.register().bestKnown().filter(it -> it.names(node)).isPresent();
   }
 
-  private Optional<Ending> onResult(ReplicationRecord record) {
+  private Optional<Ending> onResult(Moment now, ReplicationRecord record) {
     if (!record.primary().equals(context.self()) || !created.contains(record.lineage().number())) {
       return Ending.failed(CHANGED);
     }
-    logAcceptance(context, record);
-    return Ending.succeeded("");
-  }
-
-  static void logAcceptance(ReplicationContext context, ReplicationRecord record) {
-    context.log(
-        Notice.Level.WARN,
-        "this node's data is now the database",
-        "an operator has accepted the loss of all commits after " + record.position());
+    return timeline.ending(now);
   }
 
   /** The record that begins a lineage with the local data. */
@@ -154,6 +156,7 @@ final class LossAcceptance implements RequestTask {
       // Members may still remember the floor of a lineage whose record is lost.
       long version = Math.max(lastVersion, context.peers().floorLineage()) + 1;
       created.add(version);
+      timeline.expect(version);
       return firstRecord(context, observed.state(), version, voters);
     }
   }

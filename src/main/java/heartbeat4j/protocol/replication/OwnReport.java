@@ -13,6 +13,7 @@ import heartbeat4j.protocol.replication.model.Requirement;
 import heartbeat4j.protocol.replication.model.ServerCondition;
 import heartbeat4j.protocol.replication.model.ServerReadiness;
 import heartbeat4j.protocol.replication.model.StoredCopy;
+import heartbeat4j.protocol.replication.model.UnmetCondition;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -25,12 +26,18 @@ final class OwnReport {
 
   private final ReplicationContext context;
   private final EligibilityCheck eligibility;
+  private final TimelineStart timeline;
   private final LogRetention retention;
   private Optional<ReplicationMessage.Report> latest = Optional.empty();
   private Moment dueAt = Moment.LONG_AGO;
 
-  OwnReport(ReplicationContext context, EligibilityCheck eligibility, LogRetention retention) {
+  OwnReport(
+      ReplicationContext context,
+      EligibilityCheck eligibility,
+      LogRetention retention,
+      TimelineStart timeline) {
     this.retention = retention;
+    this.timeline = timeline;
     this.context = context;
     this.eligibility = eligibility;
   }
@@ -53,7 +60,7 @@ final class OwnReport {
                 .server()
                 .latest()
                 .filter(_ -> context.settings().keepsData())
-                .map(it -> it.state().readiness())
+                .map(this::readinessOf)
                 .orElse(ServerReadiness.NONE),
             retention.keptLog());
     boolean changed = latest.filter(it -> showsSameState(it, report)).isEmpty();
@@ -62,6 +69,17 @@ final class OwnReport {
       dueAt = now.plus(INTERVAL);
       context.add(new ReplicationAction.Broadcast(report));
     }
+  }
+
+  /** The status words the remedy for restored data, because that depends on the other nodes. */
+  private ServerReadiness readinessOf(ServerInspection observed) {
+    ServerReadiness readiness = observed.state().readiness();
+    if (!context.isRestored(observed)
+        || timeline.isPending()
+        || context.server().uninspectedReplacement().isPresent()) {
+      return readiness;
+    }
+    return readiness.with(List.of(new UnmetCondition(UnmetCondition.Kind.RESTORED, "", "")));
   }
 
   private static boolean showsSameState(
@@ -82,6 +100,9 @@ final class OwnReport {
     LocalServer server = context.server();
     if (!context.settings().keepsData()) {
       return new Described(ServerCondition.WITNESS, "");
+    }
+    if (timeline.isPending()) {
+      return new Described(ServerCondition.BUSY, "it begins a new timeline");
     }
     Optional<DriverOperation> replacement = server.uninspectedReplacement();
     if (replacement.isPresent()) {

@@ -162,8 +162,7 @@ final class PrimaryStart implements RequestTask {
   private ReplicationRecord claim(ReplicationRecord base, ServerInspection observed) {
     DatabaseState state = observed.state();
     boolean permitted =
-        observed.findObjection(context.self(), base).isEmpty()
-            && state.logEnd().hasReached(base.position());
+        observed.findObjection(context.self(), base).isEmpty() && state.contains(base.position());
     if (!permitted || namesOnlyThisNode(base)) {
       return base;
     }

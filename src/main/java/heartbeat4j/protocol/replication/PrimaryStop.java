@@ -50,6 +50,7 @@ final class PrimaryStop implements RequestTask {
             .isPresent();
     DatabaseState state = observed.state();
     return !context.isForeign(observed)
+        && state.data() != Data.RESTORING
         && (state.data() == Data.PRIMARY
             || (state.isRunning() && (named || state.data() != Data.REPLICA)));
   }

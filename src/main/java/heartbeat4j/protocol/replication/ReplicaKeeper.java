@@ -43,6 +43,7 @@ final class ReplicaKeeper {
   private String address = "";
   private Moment resumeAt = Moment.LONG_AGO;
   private Moment restartAt = Moment.LONG_AGO;
+  private Moment trustAt = Moment.LONG_AGO;
   private int cycles;
 
   /** Set by following the primary; cleared when the cycle ends. */
@@ -83,7 +84,8 @@ final class ReplicaKeeper {
     DatabaseState state = observed.state();
     NodeName self = context.self();
     // A server that has lost its data continues with its open files, in a role that is unknown.
-    if (state.isRunning() && state.data() != Data.REPLICA && !observed.isForeignTo(record)) {
+    boolean mayBePrimary = state.data() != Data.REPLICA && state.data() != Data.RESTORING;
+    if (state.isRunning() && mayBePrimary && !observed.isForeignTo(record)) {
       if (context.isDue(now, resumeAt)) {
         String role = state.data() == Data.PRIMARY ? "primary" : "server";
         String reason = observed.findObjection(self, record).orElse("");
@@ -113,10 +115,23 @@ final class ReplicaKeeper {
 
     } else if (state.streaming() && state.upstream().equals(address)) {
       reset();
+      trustOnceCaughtUp(now, observed);
     } else if (context.isDue(now, resumeAt)) {
       continueCycle(now, state, record);
     } else if (cycles == 0) {
       server.inspectEvery(POLL);
+    }
+  }
+
+  /** Restored replica data is as good as a copy once it has replayed what the named nodes have. */
+  private void trustOnceCaughtUp(Moment now, ServerInspection observed) {
+    DatabaseState state = observed.state();
+    if (state.origin().replaced()
+        && observed.expected().record().isPresent()
+        && state.secured().hasReached(observed.expected().floor())
+        && context.isDue(now, trustAt)) {
+      trustAt = now.plus(PAUSE);
+      run(new DriverOperation.Trust(true));
     }
   }
 
@@ -182,8 +197,14 @@ final class ReplicaKeeper {
       needsCopy &= !(outcome instanceof DriverOperation.Outcome.Done);
       recordFailure(outcome);
       endCycle(now);
-    } else if (record.names(context.self()) || !context.settings().rewind()) {
-      String why = record.names(context.self()) ? "the record names it" : "ha.cf has rewind=no";
+      // With an old record, the source may be a former primary, and the local log the right one.
+      if (outcome instanceof DriverOperation.Outcome.ForeignHistory
+          && context.register().isChosenCurrent()
+          && !record.names(context.self())) {
+        run(new DriverOperation.Trust(false));
+      }
+    } else if (findObstacleToRewind(record).isPresent()) {
+      String why = findObstacleToRewind(record).get();
       setProblem("it has changes that the primary lacks, and " + why, /* onlyCopyHelps= */ true);
       endCycle(now);
     } else {
@@ -194,6 +215,16 @@ final class ReplicaKeeper {
       rewind = Optional.of(new DataReplacement(context, DriverOperation.Rewind::new));
       rewind.get().advance().ifPresent(it -> onRewindEnded(now, it));
     }
+  }
+
+  private Optional<String> findObstacleToRewind(ReplicationRecord record) {
+    if (server.latest().orElseThrow().state().origin().replaced()) {
+      return Optional.of(ServerInspection.REPLACED);
+    }
+    if (record.names(context.self())) {
+      return Optional.of("the record names it");
+    }
+    return Optional.of("ha.cf has rewind=no").filter(_ -> !context.settings().rewind());
   }
 
   private void onRewindEnded(Moment now, DriverOperation.Outcome outcome) {
@@ -211,7 +242,7 @@ final class ReplicaKeeper {
 
   private void recordFailure(DriverOperation.Outcome outcome) {
     LocalServer.describeFailure(outcome)
-        .ifPresent(it -> setProblem(it, outcome instanceof DriverOperation.Outcome.NeedsCopy));
+        .ifPresent(it -> setProblem(it, !(outcome instanceof DriverOperation.Outcome.Failed)));
   }
 
   private void setProblem(String reason, boolean onlyCopyHelps) {

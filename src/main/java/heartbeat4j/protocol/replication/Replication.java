@@ -41,10 +41,12 @@ public final class Replication {
   private final ReplicationContext context;
   private final EligibilityCheck eligibility;
   private final StatusCalls statusCalls;
+  private final TimelineStart timelineStart;
   private final ForcedAcceptance forcedAcceptance;
   private final LogRetention retention;
   private final OwnReport report;
   private final StopDelay stopDelay;
+  private final UpstreamGuard upstreamGuard;
   private final SortedMap<NodeName, Moment> incompleteSince = new TreeMap<>();
   private Optional<Active> active = Optional.empty();
   private Optional<DelayedStop> delayedStop = Optional.empty();
@@ -70,10 +72,12 @@ public final class Replication {
     context = new ReplicationContext(settings, stored, proposer, wallSeconds);
     eligibility = new EligibilityCheck(now, context);
     statusCalls = new StatusCalls(now, context);
-    forcedAcceptance = new ForcedAcceptance(context);
     retention = new LogRetention(context);
-    report = new OwnReport(context, eligibility, retention);
+    timelineStart = new TimelineStart(context);
+    forcedAcceptance = new ForcedAcceptance(context, timelineStart);
+    report = new OwnReport(context, eligibility, retention, timelineStart);
     stopDelay = new StopDelay(context);
+    upstreamGuard = new UpstreamGuard(context);
   }
 
   public List<ReplicationAction> step(Moment now, ReplicationEvent event) {
@@ -81,8 +85,9 @@ public final class Replication {
     handle(now, event);
     context.peers().expire(now);
     advanceRegister(now);
+    timelineStart.advance(now);
     advanceDelayedStop(now);
-    forcedAcceptance.advance();
+    forcedAcceptance.advance(now);
     advanceRequest(now);
     advanceRole(now);
     statusCalls.advance(now);
@@ -91,7 +96,7 @@ public final class Replication {
     if (usesServer()) {
       context.server().inspectIfDue(now, this::createExpectation);
     }
-    if (context.settings().keepsData()) {
+    if (context.settings().keepsData() && !timelineStart.isPending()) {
       eligibility.update(now, isStarting());
       retention.advance(now);
     }
@@ -193,7 +198,8 @@ public final class Replication {
           case ReplicationRequest.Start _ -> new PrimaryStart(now, context);
           case ReplicationRequest.Stop _ -> new PrimaryStop(context);
           case ReplicationRequest.Copy _ -> new ReplicaCopy(context);
-          case ReplicationRequest.AcceptLoss accepted -> new LossAcceptance(context, accepted);
+          case ReplicationRequest.AcceptLoss accepted ->
+              new LossAcceptance(context, timelineStart, accepted);
           case ReplicationRequest.Status _ -> throw new IllegalArgumentException("not a task");
         };
     active = Optional.of(new Active(id, request, task));
@@ -277,6 +283,7 @@ public final class Replication {
       }
       supervisor.ifPresent(it -> it.advance(now));
     } else if (record.isEmpty()
+        || upstreamGuard.advance(now, record.get())
         || context.settings().suspended()
         || !context.settings().keepsData()) {
       dropRole();

@@ -3,6 +3,7 @@ package heartbeat4j.protocol.replication;
 import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.Notice;
+import heartbeat4j.protocol.replication.model.DatabaseState;
 import heartbeat4j.protocol.replication.model.DriverOperation;
 import heartbeat4j.protocol.replication.model.ReplicationAction;
 import heartbeat4j.protocol.replication.model.ReplicationRecord;
@@ -107,6 +108,26 @@ final class ReplicationContext {
     Optional<ServerReadiness> readiness = server.latest().map(it -> it.state().readiness());
     return register.bestKnown().isEmpty()
         && (retired || readiness.filter(it -> it.has(UnmetCondition.Kind.NOT_SET_UP)).isPresent());
+  }
+
+  /**
+   * Whether somebody has put other data of this database in place of the cluster's. Without the
+   * current record, a primary's log may only seem outdated, because another node has taken over.
+   */
+  boolean isRestored(ServerInspection observed) {
+    DatabaseState state = observed.state();
+    return switch (state.data()) {
+      case NONE, DAMAGED -> false;
+      case RESTORING -> !isForeign(observed);
+      case PRIMARY, REPLICA ->
+          !isForeign(observed)
+              && (state.origin().replaced()
+                  || register
+                      .chosen()
+                      .filter(it -> it.primary().equals(self()) && register.isChosenCurrent())
+                      .flatMap(it -> observed.findForeignHistory(self(), it))
+                      .isPresent());
+    };
   }
 
   void beginStep() {

@@ -19,6 +19,8 @@ import java.util.stream.Stream;
  */
 record ServerInspection(
     long number, Moment requestedAt, Expectation expected, DatabaseState state) {
+  static final String REPLACED = "its data directory is not the one that the cluster has used";
+
   /**
    * What the local data had to contain when an inspection was requested.
    *
@@ -46,6 +48,13 @@ record ServerInspection(
     if (isForeignTo(record)) {
       return Optional.of("its data directory holds another database");
     }
+    if (state.data() == Data.RESTORING) {
+      return Optional.of("its data is a restored backup whose recovery has not ended");
+    }
+    // Replica data may follow the primary: that discards nothing, and brings it up to date.
+    if (state.data() == Data.PRIMARY && state.origin().replaced()) {
+      return Optional.of(REPLACED);
+    }
     return record.lineage().nodes().contains(self)
         ? Optional.empty()
         : Optional.of("its data was not copied from the present database");
@@ -67,11 +76,30 @@ record ServerInspection(
     if (state.data() == Data.PRIMARY && !record.primary().equals(self)) {
       return Optional.of("its data is a primary's, but the primary is " + record.primary());
     }
-    return findMissingPosition(self, record)
-        .map(
-            it ->
-                "its data is outdated: its log ends at %s, before %s"
-                    .formatted(state.logEnd(), it));
+    return findForeignHistory(self, record)
+        .or(() -> Optional.of(REPLACED).filter(_ -> state.origin().replaced()));
+  }
+
+  /** Why the log of a named node is not the one that the cluster has written. */
+  Optional<String> findForeignHistory(NodeName self, ReplicationRecord record) {
+    Optional<LogPosition> missing = findMissingPosition(self, record);
+    if (missing.isPresent()) {
+      return Optional.of(
+          state.logEnd().hasReached(missing.get())
+              ? "its data is outdated: its timeline forks off before " + missing.get()
+              : "its data is outdated: its log ends at %s, before %s"
+                  .formatted(state.logEnd(), missing.get()));
+    }
+    // A promotion removes the replica from the record, and the next one enters with its position.
+    long timeline = state.logEnd().timeline();
+    boolean unexpected =
+        state.data() == Data.PRIMARY
+            && record.replica().isPresent()
+            && expected.record().equals(Optional.of(record))
+            && timeline > expected.floor().timeline();
+    return unexpected
+        ? Optional.of("its log is on timeline %d, which no failover has begun".formatted(timeline))
+        : Optional.empty();
   }
 
   /** A position that this node must have, and lacks. */
@@ -82,7 +110,7 @@ record ServerInspection(
     Stream<LogPosition> replicated =
         expected.others().stream().filter(it -> hasComeFrom(self, it, record));
     return Stream.concat(Stream.of(expected.floor()), replicated)
-        .filter(it -> !state.logEnd().hasReached(it))
+        .filter(it -> !state.contains(it))
         .max(Comparator.naturalOrder());
   }
 

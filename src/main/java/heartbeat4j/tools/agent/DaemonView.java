@@ -51,6 +51,7 @@ public record DaemonView(
           Code.NO_SYNCHRONOUS_REPLICA,
           Code.REPLICA_NOT_STREAMING,
           Code.REPLICA_NEEDS_COPY,
+          Code.DATA_RESTORED,
           Code.RECORD_INCOMPLETE,
           Code.COMMITS_WAITING);
 

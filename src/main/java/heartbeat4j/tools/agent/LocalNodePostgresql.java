@@ -234,6 +234,8 @@ public final class LocalNodePostgresql implements NodePostgresql, Closeable {
       case Outcome.Done(String remark) -> remark;
       case Outcome.Failed(String reason) -> throw new NodeException(failure + ": " + reason);
       case Outcome.NeedsCopy(String reason) -> throw new NodeException(failure + ": " + reason);
+      case Outcome.ForeignHistory(String reason) ->
+          throw new NodeException(failure + ": " + reason);
       case Outcome.Diverged _ -> throw new NodeException(failure + ": its data has diverged");
     };
   }

@@ -21,9 +21,10 @@ import picocli.CommandLine.Command;
     name = "accept-loss",
     description = {
       "Let this node become primary, and give up the commits that it lacks.",
-      "Use it, as root, only if the nodes with the newest commits are gone for good, or too many"
-          + " members have lost the replication record. It shows what is given up, and asks. All"
-          + " other nodes then need ha replica copy.",
+      "Use it, as root, to keep a backup that you have restored on this node. Otherwise use it only"
+          + " if the nodes with the newest commits are gone for good, or too many members have lost"
+          + " the replication record. It shows what is given up, and asks. All other nodes then"
+          + " need ha replica copy.",
       "With quorum off in ha.cf, it also works without a majority of the members. You then vouch"
           + " that the missing ones are off; see \"Run without a majority\" in the manual."
     },
@@ -67,7 +68,7 @@ final class AcceptLossCommand extends RepairCommand {
             .record()
             .flatMap(it -> database.findMember(it.primary()))
             .filter(it -> !it.equals(self) && it.state().isAnyOf(SERVING));
-    if (running.isPresent()) {
+    if (running.isPresent() && !self.state().is(State.RESTORED)) {
       return dialog.fail(
           "the primary runs on %s, so no commit needs to be given up; run ha status"
               .formatted(running.get().node()));
@@ -82,6 +83,7 @@ final class AcceptLossCommand extends RepairCommand {
             // A start that has found no majority would be retried only after a minute.
             ControlResult _ = dialog.daemon().send(new ControlRequest.Clear(database.group()));
           }
+          dialog.print("If you archive the log, make a new backup once the database runs.");
           dialog.print(self.node() + " may now become primary; ha status shows the progress.");
           return ExitCode.OK;
         });
@@ -94,6 +96,11 @@ final class AcceptLossCommand extends RepairCommand {
     lines.add("This makes the data on %s the database.".formatted(self.node()));
     lines.addAll(describeLoss(database.record(), self));
     for (Member other : database.members()) {
+      if (!other.equals(self) && other.state().isAnyOf(SERVING)) {
+        lines.add(
+            "The primary on %s is STOPPED, and its clients are disconnected."
+                .formatted(other.node()));
+      }
       if (!other.equals(self)) {
         lines.add(
             "%s will need ha replica copy, which keeps its present data under another name."
@@ -119,6 +126,10 @@ final class AcceptLossCommand extends RepairCommand {
 
   private static List<String> describeLoss(Optional<Roles> record, Member self) {
     String node = self.node();
+    if (self.state().is(State.RESTORED)) {
+      return List.of(
+          "That data has been restored or replaced. Every commit that it lacks is LOST.");
+    }
     if (record.isEmpty()) {
       return List.of(
           "Without a record, it is unknown which node has the newest commits.",

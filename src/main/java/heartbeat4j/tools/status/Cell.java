@@ -64,6 +64,7 @@ record Cell(String text, Optional<String> colour) {
           DatabaseStatus.State.COMMITS_WAITING,
           DatabaseStatus.State.UNRESPONSIVE,
           DatabaseStatus.State.NEEDS_COPY,
+          DatabaseStatus.State.RESTORED,
           DatabaseStatus.State.OFFLINE,
           HealthCheckStatus.State.FAILING);
 

@@ -78,6 +78,8 @@ public record DatabaseStatus(
     REWINDING,
     COPYING,
     NEEDS_COPY,
+    /** Somebody has restored or replaced its data, which the operator must keep or discard. */
+    RESTORED,
     /** The node cannot inspect its server. */
     UNKNOWN,
     /** The node is online, but sends no report about this database. */

@@ -415,6 +415,14 @@ public record StatusProblem(
         "a replica of a database of group %s needs a full copy",
         "on that node, run\nha replica copy"),
     /**
+     * The cluster neither promotes nor rewinds that data. On its node, {@code ha replica
+     * accept-loss} keeps it, and {@code ha replica copy} discards it.
+     */
+    DATA_RESTORED(
+        SubjectType.GROUP,
+        "the data of a database of group %s has been restored or replaced on a node",
+        "run\nha replica"),
+    /**
      * An online member lacks the newest record or sends no reports, no majority has confirmed the
      * record, or replication has not been set up.
      */

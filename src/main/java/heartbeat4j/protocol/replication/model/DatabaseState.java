@@ -33,7 +33,8 @@ public record DatabaseState(
     Optional<Primary> primary,
     ServerReadiness readiness,
     long progress,
-    long keptLogBytes) {
+    long keptLogBytes,
+    DataOrigin origin) {
 
   /** The state before {@link #withChecks}. */
   public DatabaseState(
@@ -58,7 +59,8 @@ public record DatabaseState(
         primary,
         ServerReadiness.NONE,
         0,
-        0);
+        0,
+        DataOrigin.UNKNOWN);
   }
 
   /** What the data directory holds. */
@@ -67,10 +69,16 @@ public record DatabaseState(
     NONE,
     /** A rewind was interrupted, or its control file is unreadable. */
     DAMAGED,
+    /** A restored backup whose recovery has not ended. The operator runs that recovery. */
+    RESTORING,
     /** The server runs, or would start, as a primary. */
     PRIMARY,
     /** The server runs, or would start, as a replica. */
-    REPLICA
+    REPLICA;
+
+    public boolean isUsable() {
+      return this == PRIMARY || this == REPLICA;
+    }
   }
 
   /** What the server's process does. */
@@ -124,7 +132,8 @@ public record DatabaseState(
       long flushed,
       long replayed) {}
 
-  public DatabaseState withChecks(ServerReadiness result, long recoveryProgress, long keptBytes) {
+  public DatabaseState withChecks(
+      ServerReadiness result, long recoveryProgress, long keptBytes, DataOrigin found) {
     return new DatabaseState(
         data,
         activity,
@@ -137,7 +146,13 @@ public record DatabaseState(
         primary,
         result,
         recoveryProgress,
-        keptBytes);
+        keptBytes,
+        found);
+  }
+
+  /** Whether the log has that position; a later timeline can have forked off before it. */
+  public boolean contains(LogPosition position) {
+    return logEnd.hasReached(position) && !origin.forksBefore(position);
   }
 
   public boolean isRunning() {

@@ -38,9 +38,13 @@ public sealed interface DriverOperation {
    */
   record Follow(String address) implements DriverOperation {}
 
+  /** Makes a replica follow no server until the next {@link Follow}; it keeps running. */
+  record Detach() implements DriverOperation {}
+
   /**
    * Tests, without changing the data, whether the local data can follow the source: {@link
-   * Outcome.Done} if so, otherwise {@link Outcome.Diverged} or {@link Outcome.NeedsCopy}.
+   * Outcome.Done} if so, otherwise {@link Outcome.Diverged}, {@link Outcome.ForeignHistory} or
+   * {@link Outcome.NeedsCopy}.
    */
   record Compare(Source source) implements DriverOperation {}
 
@@ -58,8 +62,21 @@ public sealed interface DriverOperation {
   record Copy(Source source) implements DriverOperation {}
 
   /**
+   * Stores whether the present data directory is the cluster's; see {@link DataOrigin#replaced}.
+   */
+  record Trust(boolean trusted) implements DriverOperation {}
+
+  /**
+   * Stops the server, and lets its log continue on a new timeline. It leaves the data stopped, as a
+   * primary's, and trusts it. A restore from the archive follows the newest timeline.
+   *
+   * @param lastTimeline the new one is later than this, and than any in the archive
+   */
+  record BeginTimeline(long lastTimeline) implements DriverOperation {}
+
+  /**
    * The primary to read from. An operation fails without a change unless the server at that address
-   * runs as a primary, has this identifier, and has reached this position.
+   * runs as a primary, has this identifier, and has this position in its log.
    */
   record Source(String address, String systemId, LogPosition position) {}
 
@@ -75,6 +92,9 @@ public sealed interface DriverOperation {
 
     /** The local log has records that the source's history lacks. */
     record Diverged() implements Outcome {}
+
+    /** No failover that has led to the source can have left the local log behind. */
+    record ForeignHistory(String reason) implements Outcome {}
 
     /** Only a full copy helps, for example because the log that is needed no longer exists. */
     record NeedsCopy(String reason) implements Outcome {}

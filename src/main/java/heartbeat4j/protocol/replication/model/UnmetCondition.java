@@ -29,6 +29,8 @@ public record UnmetCondition(Kind kind, String cause, String remedy) {
     ARCHIVE_BACKLOG(Impact.NOTHING, "%s has log that is missing from the archive"),
     PROMOTION_UNFINISHED(
         Impact.NOTHING, "the server on %s has ended in the middle of its promotion"),
+    RESTORED(Impact.NOTHING, "the data on %s has been restored or replaced"),
+    RESTORE_UNFINISHED(Impact.NOTHING, "the data on %s is a backup whose recovery has not ended"),
     /** A kind that a later release has added. */
     OTHER(Impact.NOTHING, "%s fails a check of its server"),
     PROGRAM_REPLACED(Impact.PLANNED_MOVE, "%s runs a server program that has been replaced"),

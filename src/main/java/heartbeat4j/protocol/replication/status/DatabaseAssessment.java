@@ -101,11 +101,12 @@ public final class DatabaseAssessment {
 
   private Member toMember(NodeName node) {
     Role role = facts.view().record().map(it -> roleOf(node, it)).orElse(Role.UNKNOWN);
+    State state = facts.stateOf(node);
     boolean serving = role == Role.PRIMARY && facts.isPrimaryRunning();
     return new Member(
         node.text(),
         OpenEnum.of(role),
-        OpenEnum.of(facts.stateOf(node)),
+        OpenEnum.of(facts.isRestored(node) && state != State.STREAMING ? State.RESTORED : state),
         facts.obstacleOf(node).map(it -> it.describe(node)).orElse(facts.detailOf(node)),
         facts.behindBytes(node),
         serving ? Optional.empty() : Optional.of(facts.canTakeOver(node)));

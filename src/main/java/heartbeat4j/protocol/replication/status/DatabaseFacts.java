@@ -55,6 +55,10 @@ record DatabaseFacts(ReplicationView view, DatabaseContext context) {
         : readinessOf(node).findObstacleTo(UnmetCondition.Impact.PROMOTION);
   }
 
+  boolean isRestored(NodeName node) {
+    return readinessOf(node).has(UnmetCondition.Kind.RESTORED);
+  }
+
   /** The nodes that have every commit, the primary first. */
   List<NodeName> namedNodes() {
     return view.record().stream()
@@ -185,6 +189,10 @@ record DatabaseFacts(ReplicationView view, DatabaseContext context) {
 
   /** Says which nodes have the commits, as a clause. */
   String describeCopies(ReplicationRecord record) {
+    List<NodeName> restored = namedNodes().stream().filter(this::isRestored).toList();
+    if (!restored.isEmpty()) {
+      return "the data on %s has been restored or replaced".formatted(join(restored));
+    }
     return record.replica().isPresent()
         ? "every commit is on " + join(namedNodes())
         : "only %s has the commits since %s"

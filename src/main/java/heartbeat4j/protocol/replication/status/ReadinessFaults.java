@@ -13,8 +13,8 @@ record ReadinessFaults(DatabaseFacts facts) {
   List<Diagnosis> find() {
     List<Diagnosis> found = new ArrayList<>();
     for (NodeName node : facts.view().settings().dataNodes()) {
-      // The need for a copy has a diagnosis of its own, with the step that comes first.
-      if (facts.stateOf(node) != DatabaseStatus.State.NEEDS_COPY) {
+      // Restored data and the need for a copy have diagnoses of their own.
+      if (facts.stateOf(node) != DatabaseStatus.State.NEEDS_COPY && !facts.isRestored(node)) {
         facts.readinessOf(node).unmet().forEach(it -> found.add(diagnose(node, it)));
         facts.view().record().ifPresent(it -> found.addAll(compare(node, it.primary())));
       }

@@ -37,6 +37,7 @@ final class ReplicationFaults {
     ReplicationFaults faults = new ReplicationFaults(facts);
     faults.checkWaitingCommits();
     obstacle.ifPresent(faults.found::add);
+    faults.found.addAll(new RestoreFaults(facts).find());
     if (!facts.context().disabled() && facts.isLoaded()) {
       faults.checkReports();
       faults.found.addAll(new ReadinessFaults(facts).find());
@@ -80,11 +81,11 @@ final class ReplicationFaults {
   }
 
   private void checkRecord(ReplicationRecord record, boolean blocked) {
-    if (!blocked && !facts.context().disabled()) {
+    if (!blocked && !facts.context().disabled() && !facts.isRestored(record.primary())) {
       checkProtection(record);
     }
     for (NodeName node : facts.view().settings().dataNodes()) {
-      if (node.equals(record.primary())) {
+      if (node.equals(record.primary()) || facts.isRestored(node)) {
         continue;
       }
       if (facts.isPrimaryRunning() && !facts.context().disabled()) {
@@ -170,7 +171,7 @@ final class ReplicationFaults {
     String reason = "the replica %s " + describe(state);
     switch (state) {
       case STREAMING, OFFLINE, NO_REPORT -> {}
-      case NEEDS_COPY -> addNeedsCopy(node);
+      case NEEDS_COPY, RESTORED -> addNeedsCopy(node);
       case REWINDING, COPYING ->
           add(Code.REPLICA_NOT_STREAMING, node, reason, "wait until that has finished");
       case NOT_STREAMING ->
@@ -240,7 +241,7 @@ final class ReplicationFaults {
       case UNRESPONSIVE -> "does not respond";
       case REWINDING -> "is being rewound";
       case COPYING -> "is copying the primary's data";
-      case NEEDS_COPY -> "needs a full copy of the data";
+      case NEEDS_COPY, RESTORED -> "needs a full copy of the data";
       case UNKNOWN, NO_REPORT -> "is in an unknown state";
       case OFFLINE -> "is dead";
     };

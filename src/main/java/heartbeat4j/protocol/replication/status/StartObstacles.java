@@ -147,6 +147,20 @@ record StartObstacles(DatabaseFacts facts) {
             .sorted(Comparator.comparing(it -> facts.obstacleOf(it.node()).isPresent()))
             .map(NodeObstacle::remedy)
             .collect(Collectors.joining(", or "));
+    Optional<NodeName> restored = facts.namedNodes().stream().filter(facts::isRestored).findFirst();
+    if (restored.isPresent()) {
+      String others =
+          obstacles.stream()
+              .filter(it -> !facts.isRestored(it.node()))
+              .map(it -> ", and %s %s".formatted(it.node(), it.predicate()))
+              .collect(Collectors.joining());
+      return Optional.of(
+          new Diagnosis(
+              Code.NO_SYNCHRONOUS_REPLICA,
+              facts.describeCopies(record) + others,
+              details,
+              new RestoreFaults(facts).describeChoice(restored.get())));
+    }
     String wayOut =
         obstacles.stream().allMatch(NodeObstacle::mayLast) ? describeAcceptingLoss(record) : "";
     return Optional.of(

@@ -1,0 +1,76 @@
+package heartbeat4j.linux.database;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Recognises a data directory that somebody has restored or replaced, by a token in that directory
+ * and a copy of it in the configuration directory. Backup tools skip the token because of its name.
+ * Its counter rises with each start, so a copy of the stopped directory becomes outdated, whereas a
+ * directory that is merely moved to another disk does not.
+ */
+record DataIdentity(PostgresqlCluster cluster) {
+  private static final String EXPLANATION =
+      "# heartbeat recognises a restored data directory by this file. Do not delete it.\n";
+  private static final Pattern TOKEN = Pattern.compile("(?m)^([0-9a-f-]{36}) ([0-9]{1,18})$");
+
+  private record Token(String node, long counter) {}
+
+  /** False until the cluster has trusted a directory on this node, as after an upgrade. */
+  boolean isKnown() throws IOException {
+    return read(expectedFile()).isPresent();
+  }
+
+  /** The token is written before its copy, so it is read afterwards, and may be ahead. */
+  boolean isReplaced() throws IOException {
+    Optional<Token> expected = read(expectedFile());
+    return expected.isPresent()
+        && read(tokenFile())
+            .filter(it -> it.node.equals(expected.get().node))
+            .filter(it -> it.counter >= expected.get().counter)
+            .isEmpty();
+  }
+
+  /** Makes the present directory the cluster's, and all earlier copies of it outdated. */
+  void trust() throws IOException {
+    Token last = read(expectedFile()).orElseGet(() -> new Token(UUID.randomUUID().toString(), 0));
+    String text = EXPLANATION + last.node + " " + (last.counter + 1) + "\n";
+    cluster.write(tokenFile(), text, PostgresqlCluster.PRIVATE_MODE);
+    cluster.write(expectedFile(), text, PostgresqlCluster.PUBLIC_MODE);
+  }
+
+  /** As {@link #trust}, where a full disk must not cause a failure. */
+  void tryTrusting() {
+    try {
+      trust();
+    } catch (IOException _) {
+      // The positions in the log still reveal most restores, and the next start tries again.
+    }
+  }
+
+  /** For a directory whose log shows that it is not the cluster's. */
+  void distrust() throws IOException {
+    if (!isReplaced()) {
+      cluster.write(tokenFile(), EXPLANATION, PostgresqlCluster.PRIVATE_MODE);
+    }
+  }
+
+  private Optional<Token> read(Path file) throws IOException {
+    Matcher matcher = TOKEN.matcher(cluster.read(file).orElse(""));
+    return matcher.find()
+        ? Optional.of(new Token(matcher.group(1), Long.parseLong(matcher.group(2))))
+        : Optional.empty();
+  }
+
+  private Path tokenFile() {
+    return cluster.dataDirectory().resolve("pgsql_tmp.heartbeat");
+  }
+
+  private Path expectedFile() {
+    return cluster.instance().configDirectory().resolve("heartbeat.identity");
+  }
+}

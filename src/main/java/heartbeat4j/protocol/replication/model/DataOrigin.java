@@ -1,0 +1,23 @@
+package heartbeat4j.protocol.replication.model;
+
+import java.util.List;
+
+/**
+ * What the driver knows about where the local data comes from.
+ *
+ * @param replaced the data directory is not the one that the cluster has last used on this node
+ * @param forks where the log has left each earlier timeline; empty if that is unknown
+ */
+public record DataOrigin(boolean replaced, List<LogPosition> forks) {
+  public static final DataOrigin UNKNOWN = new DataOrigin(false, List.of());
+
+  public DataOrigin {
+    forks = List.copyOf(forks);
+  }
+
+  /** Whether the log has left the timeline of that position before it reached the position. */
+  public boolean forksBefore(LogPosition position) {
+    return forks.stream()
+        .anyMatch(it -> it.timeline() == position.timeline() && it.offset() < position.offset());
+  }
+}

@@ -1,0 +1,70 @@
+package heartbeat4j.sim.database;
+
+import static heartbeat4j.sim.world.Time.SECOND;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.replication.model.ReplicationRequest;
+import heartbeat4j.sim.checks.Exemptions;
+import heartbeat4j.sim.database.RulesCluster.Host;
+import heartbeat4j.sim.database.RulesCluster.Layout;
+import heartbeat4j.sim.world.World;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests what the replica does while an operator works on the stopped primary in maintenance. */
+class MaintenanceOfThePrimaryTest {
+  private final List<NodeName> members = RulesCluster.HOSTS.subList(0, 3);
+  private final Layout layout = new Layout(members, members.subList(0, 2));
+  private final RulesCluster cluster =
+      new RulesCluster(
+          new Random(1),
+          new SimulatedDatabase.Options(true, Duration.ofSeconds(3), true),
+          layout,
+          new Exemptions(),
+          World.NO_TRANSCRIPT);
+  private final SimulatedDatabase database = cluster.database();
+  private final SimulatedServer primary = database.server(members.get(0));
+  private final SimulatedServer replica = database.server(members.get(1));
+
+  @BeforeEach
+  void stopThePrimaryInMaintenance() {
+    cluster.hosts().forEach(Host::start);
+    database
+        .member(primary.name())
+        .orElseThrow()
+        .submit(new ReplicationRequest.Start(), 5 * SECOND);
+    database.runFor(8 * SECOND);
+    members.forEach(it -> cluster.host(it).configure(layout, /* inMaintenance= */ true));
+    primary.shutDown();
+    database.runFor(3 * SECOND);
+  }
+
+  @Test
+  void replicaDoesNotFollowAReplacedDirectoryThatIsStartedByHand() {
+    DataDirectory other = primary.directory().copy();
+    other.replaced = true;
+    primary.replaceDirectory(other);
+
+    primary.startByHand();
+    database.runFor(10 * SECOND);
+
+    assertTrue(primary.isRunningAsPrimary() && replica.isRunning());
+    assertFalse(replica.inspect().streaming());
+  }
+
+  @Test
+  void replicaFollowsThePrimaryOnceItIsStartedByHand() {
+    primary.startByHand();
+    database.runFor(10 * SECOND);
+
+    assertTrue(replica.inspect().streaming());
+    assertEquals(Optional.of(replica.name()), database.record().replica());
+  }
+}
