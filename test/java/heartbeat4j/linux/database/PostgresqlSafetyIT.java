@@ -13,7 +13,9 @@ import heartbeat4j.protocol.replication.model.DatabaseState;
 import heartbeat4j.protocol.replication.model.DatabaseState.Activity;
 import heartbeat4j.protocol.replication.model.DatabaseState.Data;
 import heartbeat4j.protocol.replication.model.DriverOperation.Checkpoint;
+import heartbeat4j.protocol.replication.model.DriverOperation.Compare;
 import heartbeat4j.protocol.replication.model.DriverOperation.Copy;
+import heartbeat4j.protocol.replication.model.DriverOperation.Outcome;
 import heartbeat4j.protocol.replication.model.DriverOperation.Promote;
 import heartbeat4j.protocol.replication.model.DriverOperation.Require;
 import heartbeat4j.protocol.replication.model.DriverOperation.Rewind;
@@ -233,13 +235,18 @@ class PostgresqlSafetyIT {
     shell("mkdir -p %1$s/mount/data && chown postgres: %1$s/mount/data".formatted(directory));
     bob.configure("data_directory = '%s/mount/data'\n".formatted(directory));
     bob.copyAndFollow(alice);
+    alice.done(new Stop());
     bob.promote();
+    alice.follow(bob);
+    alice.promote();
+    alice.done(new Checkpoint());
+    bob.sql("CREATE TABLE diverged ()");
     bob.done(new Stop());
+    assertEquals(new Outcome.Diverged(), bob.run(new Compare(alice.source())));
 
     bob.done(new Rewind(alice.source()));
 
     bob.forgetPositions();
-    assertEquals(1, bob.inspect().logEnd().timeline());
     bob.follow(alice);
   }
 

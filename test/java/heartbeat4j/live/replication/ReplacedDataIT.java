@@ -56,7 +56,12 @@ class ReplacedDataIT extends SharedDatabaseLab {
     client.awaitCommit(next.address());
     client.assertNoneMissing();
     assertEquals(rewinds, countInLog(next, REWIND_BEGINS));
-    repair(former, replacement);
+    if (replacement == Replacement.OLDER) {
+      awaitOutput(former, "ha status --json", "data_restored");
+      assertOutput(former, "ha replica copy --yes", 0, "The copy is complete");
+    } else {
+      copyTo(former);
+    }
   }
 
   @ParameterizedTest
@@ -76,7 +81,10 @@ class ReplacedDataIT extends SharedDatabaseLab {
     assertNoCommitFor(REACTION_TIME);
     cluster.powerOn(primary);
     client.awaitCommit(primary.address());
-    repair(replica, replacement);
+    // An older replica belongs to the same history, so it catches up by itself.
+    if (replacement != Replacement.OLDER) {
+      copyTo(replica);
+    }
   }
 
   /** Copies the files of the paused server, as a snapshot of its disk would. */
@@ -113,12 +121,5 @@ class ReplacedDataIT extends SharedDatabaseLab {
   private void boot(LabHost host, Replacement replacement) {
     cluster.powerOnWithoutHeartbeat(host);
     sh(host, replacement.script);
-  }
-
-  /** Older data belongs to the same history, so it catches up by itself. */
-  private void repair(LabHost host, Replacement replacement) {
-    if (replacement != Replacement.OLDER) {
-      copyTo(host);
-    }
   }
 }

@@ -106,6 +106,7 @@ class RemovedRuleTest {
         5,
         3,
         () -> {
+          database.server(carol.name).host().comparesHistories = false;
           carol.fullUntil = Long.MAX_VALUE;
           isolate(alice);
           startPrimary(bob);
