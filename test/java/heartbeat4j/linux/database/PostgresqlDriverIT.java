@@ -325,9 +325,6 @@ class PostgresqlDriverIT {
     Files.writeString(bob.cluster().rewindMarker(), "");
     assertEquals(Data.DAMAGED, bob.inspect().data());
     assertContains("damaged", bob.failure(new Start()));
-    shell("cd " + bob.data + " && mv pg_wal ../wal && ln -s ../wal pg_wal");
-    assertContains("symbolic link", bob.failure(new Copy(source)));
-    shell("cd " + bob.data + " && rm pg_wal && mv ../wal pg_wal");
     Path staging = bob.cluster().sibling(".copying");
     String from = "-d" + ConnectionStrings.source(bob.instance, source.address());
     Process orphan =

@@ -134,4 +134,27 @@ class StaleDataIT extends SharedDatabaseLab {
     awaitOutput(primary, "ha status -v", replica.name() + " replica needs copy");
     printOutage("copy", () -> copyTo(replica));
   }
+
+  @Test
+  @Order(5)
+  void formerPrimaryReturnsByItselfAfterMoreThanTheUsualLog() {
+    LabHost former = primary();
+    LabHost successor = replica();
+    printOutage("power cut", former::powerCut);
+    awaitOutput(successor, "ha replica", "of log for " + former.name());
+    String segments =
+        "do $$ begin for i in 1..20 loop perform txid_current(); commit; perform pg_switch_wal();"
+            + " end loop; end $$";
+    for (int round = 0; round < 5; round++) {
+      localSql(successor, segments);
+      localSql(successor, "checkpoint");
+    }
+
+    cluster.powerOn(former);
+
+    cluster.awaitOk();
+    cluster.await(
+        "the usual amount is kept",
+        () -> localSql(successor, "show wal_keep_size").strip().equals("1GB"));
+  }
 }

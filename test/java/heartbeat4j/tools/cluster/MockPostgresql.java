@@ -25,6 +25,7 @@ final class MockPostgresql implements NodePostgresql {
   Data data = Data.PRIMARY;
   Optional<String> copiedSystemId = Optional.empty();
   boolean hasUserData;
+  String logParent = "";
   long freeBytes = 2 * DATA_BYTES;
   String architecture = "amd64";
   List<String> conflicts = List.of();
@@ -79,7 +80,8 @@ final class MockPostgresql implements NodePostgresql {
             false,
             password.isPresent(),
             conflicts,
-            List.of());
+            List.of(),
+            logParent);
     return new Server(
         facts, architecture, hasUserData, Optional.of(host.address), settings, upstream);
   }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.linux.database.PostgresqlSetup;
 import heartbeat4j.linux.state.ReplicationFile;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.status.GroupStatus;
@@ -176,6 +177,19 @@ class ReplicaInitTest {
     assertRefused("pg_createcluster 15 main");
     bob.postgresql.installed = false;
     assertRefused("apt install postgresql-15");
+  }
+
+  @Test
+  void replicaGetsThePrimarysDirectoryForTheLog() {
+    alice.postgresql.logParent = "/wal";
+    bob.postgresql.missingPaths = List.of("/wal");
+    assertRefused("bob: alice has its log in /wal, which is missing here");
+    bob.postgresql.missingPaths = List.of();
+
+    init();
+
+    assertPrinted("bob: keep the log of that copy in a new directory in /wal");
+    assertEquals("/wal\n", bob.postgresql.settings.get(PostgresqlSetup.LOG_PARENT_FILE).text());
   }
 
   @Test

@@ -5,8 +5,6 @@ import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.replication.model.DatabaseState.Data;
 import heartbeat4j.protocol.replication.model.UnmetCondition;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
@@ -15,12 +13,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * The log that a former primary has not archived. No server would archive it: a replica recycles
  * it, and the new primary takes it for archived. It is therefore copied to a directory next to the
- * data, and passed to archive_command from there.
+ * data or the log, and passed to archive_command from there.
  */
 record ArchiveBacklog(PostgresqlCluster cluster) {
   private static final String READY = ".ready";
@@ -63,11 +60,18 @@ record ArchiveBacklog(PostgresqlCluster cluster) {
     TIMED_OUT
   }
 
-  private Path directory() {
-    return cluster.sibling(".unarchived");
+  /** It is on the log's volume, so that moving a segment is atomic, and needs no space. */
+  private Path directory() throws IOException {
+    Path nextToData = cluster.sibling(".unarchived");
+    Optional<Path> logParent = new DiskLayout(cluster).logParent();
+    if (logParent.isEmpty() || !cluster.owns(logParent.get()) || PathStamp.exists(nextToData)) {
+      return nextToData;
+    }
+    PostgresqlInstance instance = cluster.instance();
+    return logParent.get().resolve(instance.version() + "-" + instance.name() + ".unarchived");
   }
 
-  private Path statusDirectory() {
+  private Path statusDirectory() throws IOException {
     return directory().resolve("archive_status");
   }
 
@@ -80,6 +84,9 @@ record ArchiveBacklog(PostgresqlCluster cluster) {
     List<String> files = listReady(cluster.walDirectory().resolve("archive_status"));
     if (files.isEmpty() || !setting("archive_mode").equals("on")) {
       return;
+    }
+    if (!exists()) {
+      cluster.files().createDirectory(directory(), "rwx------");
     }
     List<String> command =
         List.of(
@@ -101,7 +108,7 @@ record ArchiveBacklog(PostgresqlCluster cluster) {
    */
   private String firstToCopy(List<String> files) throws IOException {
     ControlData control = ControlData.require(cluster);
-    long room = cluster.dataDirectory().toFile().getUsableSpace() / 2 / control.segmentBytes();
+    long room = directory().toFile().getUsableSpace() / 2 / control.segmentBytes();
     String first = files.get((int) Math.min(Math.max(0, files.size() - room), files.size() - 1));
     return Collections.min(List.of(first, control.redoSegment()));
   }
@@ -115,18 +122,16 @@ record ArchiveBacklog(PostgresqlCluster cluster) {
       if (exitCode == TIMED_OUT) {
         return Pass.TIMED_OUT;
       } else if (exitCode == 0) {
-        runAsOwner(
-            "rm",
-            "-f",
-            statusDirectory().resolve(file + READY).toString(),
-            directory().resolve(file).toString());
+        cluster.files().delete(statusDirectory().resolve(file + READY));
+        cluster.files().delete(directory().resolve(file));
       } else if (++failures == FAILURES_MAX) {
         break;
       }
     }
     // The data stays a primary's until save() has ended, which may be filling the directory.
-    if (cluster.data() != Data.PRIMARY || Postmaster.find(cluster).isPresent()) {
-      runAsOwner("rmdir", statusDirectory().toString(), directory().toString());
+    if (failures == 0 && (cluster.data() != Data.PRIMARY || Postmaster.find(cluster).isPresent())) {
+      cluster.files().delete(statusDirectory());
+      cluster.files().delete(directory());
     }
     return Pass.ENDED;
   }
@@ -164,10 +169,6 @@ record ArchiveBacklog(PostgresqlCluster cluster) {
     return cluster.asOwner(words).withoutOutput().run(limit.plus(limit)).exitCode();
   }
 
-  private void runAsOwner(String... command) throws IOException {
-    HelperProcess.Result _ = cluster.asOwner(List.of(command)).run(OVERDUE);
-  }
-
   Optional<UnmetCondition> findOverdue(NodeName self) throws IOException {
     // A restart of the daemon must not hide an old backlog, so the time is that of the directory.
     long changedAt = statusDirectory().toFile().lastModified();
@@ -191,16 +192,12 @@ record ArchiveBacklog(PostgresqlCluster cluster) {
     return result.text().strip();
   }
 
-  private static List<String> listReady(Path statusDirectory) throws IOException {
-    try (Stream<Path> files = Files.list(statusDirectory)) {
-      return files
-          .map(it -> String.valueOf(it.getFileName()))
-          .filter(it -> it.endsWith(READY))
-          .map(it -> it.substring(0, it.length() - READY.length()))
-          .sorted()
-          .toList();
-    } catch (NoSuchFileException _) {
-      return List.of();
-    }
+  private List<String> listReady(Path statusDirectory) throws IOException {
+    return cluster.files().list(statusDirectory).stream()
+        .map(it -> String.valueOf(it.getFileName()))
+        .filter(it -> it.endsWith(READY))
+        .map(it -> it.substring(0, it.length() - READY.length()))
+        .sorted()
+        .toList();
   }
 }

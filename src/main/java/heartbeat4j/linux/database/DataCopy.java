@@ -1,7 +1,5 @@
 package heartbeat4j.linux.database;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.replication.model.DatabaseState.Data;
 import heartbeat4j.protocol.replication.model.DriverOperation.Outcome;
@@ -10,9 +8,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -23,6 +23,9 @@ final class DataCopy {
   /** A copy needs a tenth more than the databases, and this much for its log. */
   private static final long RESERVE_BYTES = 64 * MEBIBYTE;
 
+  private static final Duration DELETION_MAX = Duration.ofHours(1);
+  private static final String FORMER = ".before-";
+
   private static final String SIZE_QUERY =
       "SELECT pg_tablespace_size('pg_default') + pg_tablespace_size('pg_global'),"
           + " (SELECT count(*) FROM pg_tablespace WHERE spcname !~ '^pg_')";
@@ -32,44 +35,20 @@ final class DataCopy {
 
   private final PostgresqlCluster cluster;
   private final ServerControl control;
+  private final DiskLayout layout;
 
-  /** The unfinished copy; it is the only directory that the driver ever deletes. */
+  /** The unfinished copy; it and its log are the only data that the driver ever deletes. */
   private final Path staging;
 
   DataCopy(PostgresqlCluster cluster, ServerControl control) {
     this.cluster = cluster;
     this.control = control;
+    layout = new DiskLayout(cluster);
     staging = cluster.sibling(".copying");
   }
 
-  /** Says why the data directory cannot be replaced by renaming it. */
-  static Optional<String> findObstacle(PostgresqlCluster cluster) throws IOException {
-    if (Files.isSymbolicLink(cluster.walDirectory())) {
-      return Optional.of(
-          cluster.walDirectory() + " is a symbolic link, which a copy cannot reproduce");
-    }
-    // The owner chooses the path, so root replaces only what that user could have changed.
-    Path parent = cluster.parentDirectory();
-    if (!cluster.owns(cluster.dataDirectory())
-        && !cluster.owns(PathStamp.exists(parent) ? parent : parent.resolve("..").normalize())) {
-      return Optional.of(
-          cluster.dataDirectory() + " must belong to the server's user; create it, and run chown");
-    }
-    String escaped = cluster.dataDirectory().toString().replace(" ", "\\040");
-    return Files.readAllLines(Path.of("/proc/self/mountinfo"), ISO_8859_1).stream()
-        .filter(line -> line.split(" ", 6)[4].equals(escaped))
-        .findAny()
-        .map(
-            _ ->
-                cluster.dataDirectory()
-                    + " is a mount point, so a copy cannot replace it; use a subdirectory of it");
-  }
-
   Outcome copy(Source source, NodeName self) throws IOException {
-    Optional<String> obstacle = findObstacle(cluster);
-    if (obstacle.isPresent()) {
-      return new Outcome.Failed(obstacle.get());
-    }
+    requireSupportedLayout();
     if (!PathStamp.exists(cluster.instance().passwordFile())) {
       return new Outcome.Failed(
           "this node has not been set up; run ha replica init postgresql::" + cluster.instance());
@@ -81,24 +60,33 @@ final class DataCopy {
     requireSpace(source);
     try {
       fetch(source);
-      // The server may have been started by hand in the meantime.
+      // A volume may have been mounted, or the server started by hand, in the meantime.
+      requireSupportedLayout();
       control.removeLeftovers(cluster);
     } catch (IOException e) {
-      discardStaging(e);
-      throw e;
+      throw discardStaging(e);
     }
+    String formerLog =
+        DiskLayout.logOf(cluster.dataDirectory()).map(it -> ", and its log in " + it).orElse("");
     Optional<Path> former = swap();
     new DataIdentity(cluster).trust();
     cluster.removeRewindMarker();
     new ManagedSettings(cluster).follow(source.address(), self);
     new ReplicaTimeline(cluster.reloaded()).clear();
-    return new Outcome.Done(former.map(it -> "the former data is kept in " + it).orElse(""));
+    return new Outcome.Done(
+        former.map(it -> "the former data is kept in " + it + formerLog).orElse(""));
+  }
+
+  private void requireSupportedLayout() throws IOException {
+    Optional<String> obstacle = layout.findObstacleToCopy();
+    if (obstacle.isPresent()) {
+      throw new IOException(obstacle.get());
+    }
   }
 
   private void createParent() throws IOException {
     if (!PathStamp.exists(cluster.parentDirectory())) {
-      List<String> command = List.of("mkdir", "-m755", cluster.parentDirectory().toString());
-      ProgramErrors.outputOf("mkdir", cluster.asOwner(command).run(DataRewind.UNLIMITED));
+      cluster.files().createDirectory(cluster.parentDirectory(), "rwxr-xr-x");
     }
   }
 
@@ -108,13 +96,52 @@ final class DataCopy {
       throw new IOException(
           "the server at " + source.address() + " has tablespaces, which cannot be copied");
     }
-    long needed = neededBytes(Long.parseLong(row.get(0)));
-    long free = Files.getFileStore(cluster.parentDirectory()).getUsableSpace();
-    if (free < needed) {
-      throw new IOException(
-          "the copy needs %d MiB in %s, but only %d MiB are free"
-              .formatted(needed / MEBIBYTE, cluster.parentDirectory(), free / MEBIBYTE));
+    Optional<String> shortage = findShortage(neededBytes(Long.parseLong(row.get(0))));
+    if (shortage.isPresent()) {
+      throw new IOException(shortage.get() + describeDeletable());
     }
+  }
+
+  private Optional<String> findShortage(long dataBytes) throws IOException {
+    Path logParent = layout.logParent().orElse(cluster.parentDirectory());
+    return findShortage(cluster.parentDirectory(), dataBytes)
+        .or(() -> findShortage(logParent, RESERVE_BYTES));
+  }
+
+  private static Optional<String> findShortage(Path directory, long needed) {
+    long free = directory.toFile().getUsableSpace();
+    return Optional.of(
+            "the copy needs %d MiB in %s, but only %d MiB are free"
+                .formatted(needed / MEBIBYTE, directory, free / MEBIBYTE))
+        .filter(_ -> free < needed);
+  }
+
+  /** The rules have just confirmed that the record does not name this node. */
+  private String describeDeletable() throws IOException {
+    Path data = cluster.dataDirectory();
+    StringBuilder paths = new StringBuilder();
+    for (Path it : cluster.files().list(cluster.parentDirectory())) {
+      boolean present = it.equals(data) && cluster.data() != Data.NONE;
+      if (present || it.toString().startsWith(data + FORMER)) {
+        // The server's user may be unable to create the data directory again.
+        paths.append(' ').append(quote(it)).append(present ? "/*" : "");
+        Optional<Path> log = DiskLayout.logOf(it);
+        // That user could link anything, and root runs the command.
+        if (log.isPresent() && cluster.owns(log.get())) {
+          paths.append(' ').append(quote(log.get()));
+        }
+      }
+    }
+    return paths.isEmpty()
+        ? "; make room, and copy again"
+        : "; the cluster needs none of this node's present or former data, so unless you do, delete"
+            + " it and copy again; run: rm -r"
+            + paths;
+  }
+
+  private static String quote(Path path) {
+    String text = path.toString();
+    return text.matches("[\\w/.-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
   }
 
   static long neededBytes(long dataBytes) {
@@ -123,18 +150,28 @@ final class DataCopy {
 
   private void fetch(Source source) throws IOException {
     cluster.files().createDirectory(staging, "rwx------");
-    ProgramErrors.outputOf(
-        "pg_basebackup",
-        cluster
-            .program(
-                "pg_basebackup",
+    List<String> options =
+        new ArrayList<>(
+            List.of(
                 "--no-password",
                 "--checkpoint=fast",
                 "--wal-method=stream",
                 "--no-manifest",
+                "--no-clean",
                 "--pgdata=" + staging,
-                "--dbname=" + ConnectionStrings.source(cluster.instance(), source.address()))
-            .run(DataRewind.UNLIMITED));
+                "--dbname=" + ConnectionStrings.source(cluster.instance(), source.address())));
+    // The former data keeps its own log, because two directories cannot be renamed at once.
+    Optional<Path> logParent = layout.logParent();
+    if (logParent.isPresent()) {
+      String name = cluster.instance().name() + ".";
+      options.add("--waldir=" + withTime(logParent.get().resolve(name)));
+    }
+    ProgramErrors.outputOf(
+        "pg_basebackup",
+        cluster.program("pg_basebackup", options.toArray(String[]::new)).run(DataRewind.UNLIMITED));
+    if (logParent.isPresent()) {
+      cluster.files().sync(logParent.get());
+    }
     if (ControlData.read(cluster, staging)
         .filter(it -> it.systemId().equals(source.systemId()))
         .isEmpty()) {
@@ -149,7 +186,7 @@ final class DataCopy {
     Optional<Path> former = Optional.empty();
     // A rename replaces an empty directory.
     if (cluster.data() != Data.NONE || PathStamp.exists(data.resolve("lost+found"))) {
-      former = Optional.of(unusedName());
+      former = Optional.of(withTime(cluster.sibling(FORMER)));
       cluster.files().rename(data, former.get());
     }
     try {
@@ -164,32 +201,45 @@ final class DataCopy {
     return former;
   }
 
-  private Path unusedName() throws IOException {
-    String suffix = ".before-" + TIME.format(Instant.now());
-    Path path = cluster.sibling(suffix);
+  /** Returns a name that is not in use. */
+  private static Path withTime(Path prefix) throws IOException {
+    String name = prefix + TIME.format(Instant.now());
+    Path path = Path.of(name);
     for (int number = 2; PathStamp.exists(path); number++) {
-      path = cluster.sibling(suffix + "-" + number);
+      path = Path.of(name + "-" + number);
     }
     return path;
   }
 
-  private void discardStaging(IOException failure) {
+  /** Returns the failure to report. The log that arrives during a copy can fill the disk. */
+  private IOException discardStaging(IOException failure) {
     try {
+      boolean full = findShortage(RESERVE_BYTES).isPresent();
       // The child of pg_basebackup that streams the log survives its killed parent.
       ClusterProcesses.killTransfers(cluster);
       removeStaging();
+      return full ? new IOException(failure.getMessage() + describeDeletable(), failure) : failure;
     } catch (IOException e) {
       // The next copy removes it.
       failure.addSuppressed(e);
+      return failure;
     }
   }
 
   private void removeStaging() throws IOException {
     if (Files.isDirectory(staging, LinkOption.NOFOLLOW_LINKS)) {
-      List<String> command =
-          List.of("find", staging.toString(), "-xdev", "-mindepth", "1", "-delete");
-      ProgramErrors.outputOf("find", cluster.asOwner(command).run(DataRewind.UNLIMITED));
-      cluster.files().delete(staging);
+      Optional<Path> log = DiskLayout.logOf(staging).filter(Files::exists);
+      if (log.isPresent() && !log.equals(DiskLayout.logOf(cluster.dataDirectory()))) {
+        removeTree(log.get());
+      }
+      removeTree(staging);
     }
+  }
+
+  private void removeTree(Path directory) throws IOException {
+    List<String> command =
+        List.of("find", directory.toString(), "-xdev", "-mindepth", "1", "-delete");
+    ProgramErrors.outputOf("find", cluster.asOwner(command).run(DELETION_MAX));
+    cluster.files().delete(directory);
   }
 }

@@ -89,6 +89,16 @@ record HostChecks(PostgresqlCluster cluster, NodeName self) {
               "free space on the disk of %s on %s, but delete nothing in that directory"
                   .formatted(log, self)));
     }
+    new DiskLayout(cluster)
+        .findMissingLog()
+        .map(
+            it ->
+                new UnmetCondition(
+                    UnmetCondition.Kind.LOG_MISSING,
+                    "pg_wal leads to " + it,
+                    "on %2$s, mount the volume of %1$s; only if the log is lost, create that directory"
+                        .formatted(it, self)))
+        .ifPresent(unmet::add);
     new ArchiveBacklog(cluster).findOverdue(self).ifPresent(unmet::add);
     return unmet;
   }

@@ -5,7 +5,6 @@ import static java.util.stream.Collectors.joining;
 import heartbeat4j.linux.database.PostgresqlConfig.Assignment;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -26,8 +25,6 @@ record KeepSize(PostgresqlCluster cluster) {
 
   private static final Pattern SIZE =
       Pattern.compile("\\s*\\+?([0-9]+(?:\\.[0-9]*)?)\\s*(\\w*)\\s*");
-
-  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   /** The value that the files set, whoever has written it. */
   long configured() {
@@ -64,11 +61,8 @@ record KeepSize(PostgresqlCluster cluster) {
     return cluster.walDirectory().toFile().getUsableSpace() >> 20;
   }
 
-  /** The exit code is ignored, because du fails for a file that the server removes meanwhile. */
   private long used() throws IOException {
-    List<String> command = List.of("du", "-sm", cluster.walDirectory() + "/");
-    String output = cluster.asOwner(command).run(TIMEOUT).output();
-    return output.isEmpty() ? 0 : Long.parseLong(output.split("\t", 2)[0]);
+    return new DiskLayout(cluster).sizeOf(cluster.walDirectory()) >> 20;
   }
 
   /** Gives a node its first value, and leaves any later one to the daemon. */

@@ -46,6 +46,7 @@ final class KeepSizeUpdater {
   private void run(PostgresqlCluster cluster, long size) {
     try {
       update(cluster, size);
+      new DiskLayout(cluster).recordLogParent();
     } catch (IOException _) {
       // The next update tries again, and the checks report settings that cannot be written.
     } finally {

@@ -11,6 +11,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -23,6 +24,9 @@ public final class PostgresqlSetup {
 
   /** The role with which the nodes connect to each other. */
   public static final String ROLE = ConnectionStrings.ROLE;
+
+  /** The file in the configuration directory that names {@link Facts#logParent}. */
+  public static final String LOG_PARENT_FILE = "heartbeat.waldir";
 
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
@@ -72,6 +76,7 @@ public final class PostgresqlSetup {
    * @param prepared {@link #prepareHost} has run here
    * @param conflicts clauses about replication that something else manages
    * @param obstacles clauses about why this cluster cannot be replicated, such as tablespaces
+   * @param logParent where a copy creates its log directory; empty if that is in the data
    */
   public record Facts(
       boolean installed,
@@ -88,10 +93,13 @@ public final class PostgresqlSetup {
       boolean archiving,
       boolean prepared,
       List<String> conflicts,
-      List<String> obstacles) {
+      List<String> obstacles,
+      String logParent) {
     public Facts {
       conflicts = List.copyOf(conflicts);
       obstacles = List.copyOf(obstacles);
+      // Release 4.4.0 does not send it.
+      logParent = Objects.requireNonNullElse(logParent, "");
     }
   }
 

@@ -150,6 +150,13 @@ final class ReadinessChecks {
       throws IOException {
     List<UnmetCondition> unmet = new ArrayList<>();
     new HostChecks(cluster, members.self()).trySettings(inputs.data).ifPresent(unmet::add);
+    new DiskLayout(cluster)
+        .findMountInTheWay()
+        .map(
+            it ->
+                new UnmetCondition(
+                    UnmetCondition.Kind.COPY_IMPOSSIBLE, it, DiskLayout.SUPPORTED_LAYOUT))
+        .ifPresent(unmet::add);
     if (inputs.server.isEmpty()) {
       return ServerReadiness.of(unmet);
     }

@@ -1,6 +1,5 @@
 package heartbeat4j.linux.database;
 
-import heartbeat4j.linux.HelperProcess;
 import heartbeat4j.protocol.replication.model.DatabaseState.Data;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,7 +11,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** Collects the {@link PostgresqlSetup.Facts} of a cluster, without changing anything. */
 final class SetupSurvey {
@@ -64,7 +62,8 @@ final class SetupSurvey {
         false,
         false,
         List.of(),
-        List.of());
+        List.of(),
+        "");
   }
 
   PostgresqlSetup.Facts facts() throws IOException {
@@ -80,7 +79,7 @@ final class SetupSurvey {
         cluster.data(),
         cluster.systemId(),
         cluster.dataDirectory().toString(),
-        dataBytes(),
+        new DiskLayout(cluster).sizeOf(cluster.dataDirectory()),
         freeBytes(),
         postmaster.map(Postmaster::port).orElse(cluster.port()),
         supported && postmaster.filter(Postmaster::ready).isPresent() && needsRestart(),
@@ -89,7 +88,8 @@ final class SetupSurvey {
             && !archiveMode.equalsIgnoreCase("always"),
         prepared,
         findConflicts(prepared),
-        findObstacles());
+        findObstacles(),
+        new DiskLayout(cluster).logParent().map(Path::toString).orElse(""));
   }
 
   boolean needsRestart() throws IOException {
@@ -97,15 +97,6 @@ final class SetupSurvey {
         PsqlSession.runOnce(cluster, control.localConnection(cluster), RESTART_QUERY, TIMEOUT)
             .getFirst();
     return ReplicationDefaults.isOnlyLoopback(row.get(0)) || row.get(1).equals("t");
-  }
-
-  /** The exit code is ignored, because du fails for a file that the server removes meanwhile. */
-  private long dataBytes() throws IOException {
-    String output =
-        HelperProcess.of("du", "-sb", "--exclude=pg_wal", cluster.dataDirectory().toString())
-            .run(TIMEOUT)
-            .output();
-    return output.isEmpty() ? 0 : Long.parseLong(output.split("\t", 2)[0]);
   }
 
   private long freeBytes() throws IOException {
@@ -147,7 +138,7 @@ final class SetupSurvey {
     String version =
         ProgramErrors.outputOf("postgres", cluster.program("postgres", "-V").run(TIMEOUT));
     findOutdatedRelease(version).ifPresent(obstacles::add);
-    DataCopy.findObstacle(cluster).ifPresent(obstacles::add);
+    new DiskLayout(cluster).findObstacleToCopy().ifPresent(obstacles::add);
     if (hasTablespaces()) {
       obstacles.add("the cluster has tablespaces, which cannot be copied");
     }
@@ -192,12 +183,6 @@ final class SetupSurvey {
   }
 
   private boolean hasTablespaces() throws IOException {
-    Path directory = cluster.dataDirectory().resolve("pg_tblspc");
-    if (!PathStamp.exists(directory)) {
-      return false;
-    }
-    try (Stream<Path> links = Files.list(directory)) {
-      return links.findAny().isPresent();
-    }
+    return !cluster.files().list(cluster.dataDirectory().resolve("pg_tblspc")).isEmpty();
   }
 }

@@ -7,6 +7,7 @@ import heartbeat4j.protocol.replication.model.KeptLog;
 import heartbeat4j.protocol.replication.model.ReplicationAction;
 import heartbeat4j.protocol.replication.model.ReplicationRecord;
 import heartbeat4j.protocol.replication.model.ServerCondition;
+import heartbeat4j.protocol.replication.model.UnmetCondition;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -49,7 +50,7 @@ final class LogRetention {
     awaited =
         context.settings().dataNodes().stream()
             .filter(it -> !it.equals(context.self()))
-            .filter(it -> !context.peers().reports(it, ServerCondition.NEEDS_COPY))
+            .filter(it -> !needsCopy(it))
             .filter(it -> !isCurrent(it, observed.get().state(), record.get().primary()))
             .toList();
     var wanted = new ReplicationAction.KeepLog(!awaited.isEmpty());
@@ -61,6 +62,12 @@ final class LogRetention {
       dueAt = Moment.NEVER;
       context.add(wanted);
     }
+  }
+
+  /** A node needs no copy after all if its log's volume is only not mounted. */
+  private boolean needsCopy(NodeName node) {
+    return context.peers().reports(node, ServerCondition.NEEDS_COPY)
+        && !context.peers().readinessOf(node).has(UnmetCondition.Kind.LOG_MISSING);
   }
 
   /**

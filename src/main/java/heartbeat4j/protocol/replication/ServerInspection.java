@@ -6,6 +6,7 @@ import heartbeat4j.protocol.replication.model.DatabaseState;
 import heartbeat4j.protocol.replication.model.DatabaseState.Data;
 import heartbeat4j.protocol.replication.model.LogPosition;
 import heartbeat4j.protocol.replication.model.ReplicationRecord;
+import heartbeat4j.protocol.replication.model.UnmetCondition;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -41,6 +42,9 @@ record ServerInspection(
   Optional<String> findDefect(NodeName self, ReplicationRecord record) {
     if (state.data() == Data.NONE) {
       return Optional.of("its data directory is missing or empty");
+    }
+    if (state.readiness().has(UnmetCondition.Kind.LOG_MISSING) && state.data() == Data.DAMAGED) {
+      return Optional.of("the directory with its log is missing");
     }
     if (state.data() == Data.DAMAGED) {
       return Optional.of("its data is damaged, for example by an interrupted rewind");

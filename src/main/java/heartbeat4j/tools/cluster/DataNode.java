@@ -4,6 +4,7 @@ import heartbeat4j.linux.database.PostgresqlSetup;
 import heartbeat4j.protocol.model.status.DatabaseStatus;
 import heartbeat4j.tools.agent.NodePostgresql;
 import heartbeat4j.tools.remote.NodeException;
+import java.util.Optional;
 
 /**
  * A node that keeps a copy of a database, during {@code ha replica init}.
@@ -32,6 +33,12 @@ record DataNode(ClusterNode node, PostgresqlName database, NodePostgresql.Server
 
   boolean hasDatabaseOf(DataNode other) {
     return facts().systemId().equals(other.facts().systemId());
+  }
+
+  /** The primary's directory for the log, if this node has none of its own. */
+  Optional<String> inheritedLogParent(DataNode primary) {
+    return Optional.of(primary.facts().logParent())
+        .filter(it -> !it.isEmpty() && facts().logParent().isEmpty());
   }
 
   /** Waits without a limit for the copy that has been started on this node. */

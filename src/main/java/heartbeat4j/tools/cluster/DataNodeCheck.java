@@ -83,11 +83,21 @@ final class DataNodeCheck {
     if (target.facts().freeBytes() < neededBytes) {
       add(
           target,
-          "the copy needs %s next to %s, but only %s are free; make room there"
+          "the copy needs %s next to %s, but only %s are free; make room there, for example by deleting that directory's contents, or any %2$s.before-*, if you do not need them"
               .formatted(
                   DatabaseStatus.formatBytes(neededBytes),
                   target.facts().dataDirectory(),
                   DatabaseStatus.formatBytes(target.facts().freeBytes())));
+    }
+    for (String path :
+        target
+            .node()
+            .postgresql
+            .findMissing(target.inheritedLogParent(primary).stream().toList())) {
+      add(
+          target,
+          "%s has its log in %s, which is missing here; mount a volume for it, and give that directory to the server's user"
+              .formatted(primary.name(), path));
     }
     ReplicaSettings settings = new ReplicaSettings(primary.server(), target.server());
     for (String path : target.node().postgresql.findMissing(settings.requiredPaths())) {

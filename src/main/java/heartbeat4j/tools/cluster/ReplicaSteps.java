@@ -60,6 +60,10 @@ record ReplicaSteps(
           "stop PostgreSQL, copy %s from %s%s, and start the copy as a replica"
               .formatted(
                   DatabaseStatus.formatBytes(primary.facts().dataBytes()), primary.name(), rename));
+      String logParent = target.inheritedLogParent(primary).orElse(target.facts().logParent());
+      if (!logParent.isEmpty()) {
+        printStep(target.name(), "keep the log of that copy in a new directory in " + logParent);
+      }
     }
   }
 
@@ -116,6 +120,10 @@ record ReplicaSteps(
       if (newcomers().contains(node)) {
         node.node().postgresql.writeSettings(database, settingsOf(node).copies());
       }
+      node.inheritedLogParent(primary)
+          .filter(_ -> targets.contains(node))
+          .map(it -> Map.of(PostgresqlSetup.LOG_PARENT_FILE, NodeFile.of(it + "\n", "rw-r--r--")))
+          .ifPresent(it -> node.node().postgresql.writeSettings(database, it));
       node.node().postgresql.prepareHost(database, addresses, 2 * deadtimeMillis, password);
       coordinator.print(node.name() + ": prepared PostgreSQL");
     }

@@ -27,6 +27,7 @@ public record UnmetCondition(Kind kind, String cause, String remedy) {
     NOT_INSTALLED(Impact.NOTHING, "%s has no server for it"),
     NOT_SET_UP(Impact.NOTHING, "%s has not been set up for replication"),
     ARCHIVE_BACKLOG(Impact.NOTHING, "%s has log that is missing from the archive"),
+    COPY_IMPOSSIBLE(Impact.NOTHING, "the data on %s could not be replaced by a copy"),
     PROMOTION_UNFINISHED(
         Impact.NOTHING, "the server on %s has ended in the middle of its promotion"),
     RESTORED(Impact.NOTHING, "the data on %s has been restored or replaced"),
@@ -41,6 +42,7 @@ public record UnmetCondition(Kind kind, String cause, String remedy) {
     DISK_FULL(Impact.PLANNED_MOVE, "the disk for the log on %s is almost full"),
     DATABASE_UNUSABLE(Impact.PLANNED_MOVE, "a database does not work on %s"),
     SETTINGS_NOT_APPLICABLE(Impact.PROMOTION, "the cluster cannot change the settings on %s"),
+    LOG_MISSING(Impact.START, "the directory with the log on %s is missing"),
     RELOAD_IGNORED(Impact.START, "the server on %s ignores every reload"),
     PACKAGE_CHANGING(Impact.START, "the server on %s waits for its package");
 

@@ -23,6 +23,8 @@ final class ReplicationFaults {
       EnumSet.of(
           UnmetCondition.Kind.NOT_INSTALLED,
           UnmetCondition.Kind.NOT_SET_UP,
+          UnmetCondition.Kind.COPY_IMPOSSIBLE,
+          UnmetCondition.Kind.LOG_MISSING,
           UnmetCondition.Kind.SETTINGS_NOT_APPLICABLE);
 
   private final DatabaseFacts facts;
