@@ -132,9 +132,10 @@ class PostgresqlFormatsTest {
   void insertPositionIsRoundedDownPastAPageHeaderOnly() {
     long segment = 1 << 24;
 
-    assertEquals(segment, WalDirectory.endOfPreviousRecord(segment + 40, segment));
-    assertEquals(8192, WalDirectory.endOfPreviousRecord(8192 + 24, segment));
-    assertEquals(8192 + 40, WalDirectory.endOfPreviousRecord(8192 + 40, segment));
+    assertEquals(segment, WalDirectory.endOfPreviousRecord(segment + 40, segment, 8192));
+    assertEquals(8192, WalDirectory.endOfPreviousRecord(8192 + 24, segment, 8192));
+    assertEquals(8192 + 24, WalDirectory.endOfPreviousRecord(8192 + 24, segment, 16384));
+    assertEquals(8192 + 40, WalDirectory.endOfPreviousRecord(8192 + 40, segment, 8192));
     assertEquals(0x2_FF00_0000L, WalDirectory.startOf("0000000100000002000000FF", segment));
     assertEquals(0x2_FF00_0028L, WalDirectory.parseOffset("2/FF000028"));
   }
@@ -217,7 +218,8 @@ class PostgresqlFormatsTest {
     List<String> lines =
         new ArrayList<>(
             List.of(
-                "server|f|0/40|16777216|f|||3|on|on|\"bob\"|||731|latest|2027-01-04 10:00:00+00"));
+                "server|f|0/40|16777216 8192|f|||3|on|on|\"bob\"|||731|latest|2027-01-04"
+                    + " 10:00:00+00"));
     for (String sender : senders) {
       lines.add("sender|" + sender);
     }

@@ -133,8 +133,22 @@ final class PostgresqlNode implements AutoCloseable {
 
   void follow(PostgresqlNode primary) throws IOException {
     done(new DriverOperation.Follow(primary.inspect().address()));
+    reachTimelineOf(primary);
     await(DatabaseState::streaming);
     catchUp(primary);
+  }
+
+  /** As the daemon does: each second, it starts the server, or compares its log. */
+  private void reachTimelineOf(PostgresqlNode primary) throws IOException {
+    long timeline = primary.inspect().secured().timeline();
+    long start = System.nanoTime();
+    for (int second = 1; inspect().secured().timeline() < timeline; ) {
+      if (!ClusterProcesses.pause(start, Duration.ofSeconds(second))) {
+        assertTrue(second++ < TIMEOUT.toSeconds(), log());
+        boolean running = inspect().isRunning();
+        done(running ? new DriverOperation.Compare(primary.source()) : new DriverOperation.Start());
+      }
+    }
   }
 
   void catchUp(PostgresqlNode primary) throws IOException {

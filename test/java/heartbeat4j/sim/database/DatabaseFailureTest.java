@@ -112,7 +112,7 @@ class DatabaseFailureTest {
   }
 
   @Test
-  void replicaThatDoesNotReachTheNewTimelineIsRestarted() {
+  void replicaThatAwaitsTheRestOfARecordReachesTheNewTimeline() {
     database.pauseClientsUntil(world.now() + 5 * SECOND);
     run(3);
     alice.powerCut();

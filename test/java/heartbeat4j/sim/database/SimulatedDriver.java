@@ -181,7 +181,11 @@ final class SimulatedDriver {
     if (local.flushed.end() > Math.min(forkFrom(source), source.flushed.end())) {
       return new Outcome.Diverged();
     }
-    return local.flushed.end() < source.keptFrom ? LOG_IS_GONE : Outcome.DONE;
+    if (local.flushed.end() < source.keptFrom) {
+      return LOG_IS_GONE;
+    }
+    server.onFoundToFollow();
+    return Outcome.DONE;
   }
 
   private static boolean hasForeignHistory(DataDirectory local, DataDirectory source) {

@@ -75,8 +75,8 @@ public final class SimulatedServer {
   private long recoveryEndsAt;
   private long replayedAt;
 
-  /** While the server runs in this incarnation, it cannot stream. */
-  private long stalledIncarnation = -1;
+  /** It keeps the server from streaming. A test sets it, and a comparison clears it. */
+  private boolean awaitsRestOfRecord;
 
   SimulatedServer(SimulatedDatabase database, NodeName name) {
     this.database = database;
@@ -435,7 +435,7 @@ public final class SimulatedServer {
     if (receiver.isEmpty()
         && phase == Phase.READY
         && directory.data == Data.REPLICA
-        && incarnation != stalledIncarnation) {
+        && !awaitsRestOfRecord) {
       database.findPrimary(this, directory.upstream).ifPresent(this::connect);
     }
   }
@@ -555,9 +555,14 @@ public final class SimulatedServer {
     checkpointerPausedUntil = time;
   }
 
-  /** Until its next stop, it waits for the rest of a record that no primary has. */
+  /** It waits for the rest of a record that no primary has, also after a restart. */
   void awaitRestOfRecord() {
-    stalledIncarnation = incarnation;
+    awaitsRestOfRecord = true;
+  }
+
+  /** The comparison of a running replica lets the primary write past such a record. */
+  void onFoundToFollow() {
+    awaitsRestOfRecord &= !isRunning();
   }
 
   /** Its files are deleted, but its processes continue. */

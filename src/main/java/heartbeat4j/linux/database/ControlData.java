@@ -77,6 +77,10 @@ record ControlData(Map<String, String> fields) {
     return Long.parseLong(fields.getOrDefault("Bytes per WAL segment", "16777216"));
   }
 
+  int pageBytes() {
+    return Integer.parseInt(fields.getOrDefault("WAL block size", "8192"));
+  }
+
   /** The primary's value of a setting, by its label such as {@code max_locks_per_xact}. */
   long setting(String label) {
     return Long.parseLong(fields.getOrDefault(label + " setting", "0"));

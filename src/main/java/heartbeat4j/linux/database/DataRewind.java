@@ -70,6 +70,9 @@ final class DataRewind {
     Outcome outcome = server.compare(end.get());
     if (outcome instanceof Outcome.Done) {
       new ReplicaTimeline(cluster).advanceTo(server);
+      if (control.find(cluster).isPresent()) {
+        new IncompleteRecord(cluster).letSourceWritePast(end.get(), server);
+      }
     }
     return outcome;
   }

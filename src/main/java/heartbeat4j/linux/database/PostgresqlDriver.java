@@ -165,8 +165,7 @@ final class PostgresqlDriver implements DatabaseDriver {
     if (running && data == Data.PRIMARY) {
       throw new IOException("the server runs as a primary");
     }
-    boolean stuck =
-        running && (awaitsRestOfRecord(cluster, address, self) || needsRestart(cluster));
+    boolean stuck = running && needsRestart(cluster);
     ManagedSettings settings = new ManagedSettings(cluster);
     settings.follow(address, self);
     if (data == Data.PRIMARY) {
@@ -196,24 +195,6 @@ final class PostgresqlDriver implements DatabaseDriver {
     if (new DataIdentity(cluster).isReplaced()) {
       new DataIdentity(cluster).trust();
     }
-  }
-
-  /**
-   * Whether a replica has received only a part of its former upstream's last record. It then needs
-   * a restart; see {@link WalDirectory#discardIncompleteRecord}.
-   */
-  private boolean awaitsRestOfRecord(PostgresqlCluster cluster, String address, NodeName self)
-      throws IOException {
-    String conninfo = cluster.config().value("primary_conninfo").orElse("");
-    Optional<Postmaster> postmaster = control.find(cluster).filter(Postmaster::ready);
-    return !ConnectionStrings.addressOf(conninfo, instance, self).equals(address)
-        && postmaster.isPresent()
-        && monitor.read(cluster, postmaster.get()) instanceof ServerMonitor.Reading.Answered answer
-        && !answer.secured().equals(answer.logEnd())
-        && new WalDirectory(cluster)
-            .findEnd()
-            .filter(end -> !end.hasReached(answer.logEnd()))
-            .isPresent();
   }
 
   private boolean needsRestart(PostgresqlCluster cluster) throws IOException {

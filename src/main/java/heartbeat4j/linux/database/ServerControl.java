@@ -139,11 +139,6 @@ final class ServerControl {
     ControlData control = ControlData.require(cluster);
     cluster.createStandbySignal();
     new ManagedSettings(cluster).raiseLimits(control);
-    // The log of a cleanly stopped primary is complete, and that of a new copy is its source's.
-    if ((control.wasReplica() || !control.wasShutDownCleanly())
-        && !PathStamp.exists(cluster.backupLabel())) {
-      new WalDirectory(cluster).discardIncompleteRecord();
-    }
     new ReplicaTimeline(cluster.reloaded()).coverLocalLog();
   }
 

@@ -146,7 +146,7 @@ final class ServerMonitor implements AutoCloseable {
       LogPosition checkpoint =
           new LogPosition(
               Long.parseLong(row.get(0)),
-              WalDirectory.endOfPreviousRecord(redo, sample.segmentBytes()));
+              WalDirectory.endOfPreviousRecord(redo, sample.segmentBytes(), sample.pageBytes()));
       current.secured = checkpoint;
       flushed = LogPosition.later(flushed, checkpoint);
     }

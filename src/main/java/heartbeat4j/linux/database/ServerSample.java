@@ -29,6 +29,7 @@ record ServerSample(
     LogPosition flushed,
     String systemId,
     long segmentBytes,
+    long pageBytes,
     boolean receiverStarted,
     String streamingFrom,
     int waitingCommits,
@@ -42,7 +43,8 @@ record ServerSample(
       """
       PREPARE server AS SELECT 'server', recovery,
         CASE WHEN recovery THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_insert_lsn() END,
-        pg_size_bytes(current_setting('wal_segment_size')),
+        concat_ws(' ', pg_size_bytes(current_setting('wal_segment_size')),
+          current_setting('wal_block_size')),
         pg_last_wal_receive_lsn() IS NOT NULL,
         receiver.sender_host, receiver.sender_port,
         waiting.count,
@@ -95,13 +97,16 @@ record ServerSample(
       List<String> system = rows.getLast();
       boolean inRecovery = server.get(1).equals("t");
       long offset = WalDirectory.parseOffset(server.get(2));
-      long segmentBytes = Long.parseLong(server.get(3));
+      String[] sizes = server.get(3).split(" ", 2);
+      long segmentBytes = Long.parseLong(sizes[0]);
+      long pageBytes = Long.parseLong(sizes[1]);
       return new ServerSample(
           inRecovery,
-          inRecovery ? offset : WalDirectory.endOfPreviousRecord(offset, segmentBytes),
+          inRecovery ? offset : WalDirectory.endOfPreviousRecord(offset, segmentBytes, pageBytes),
           new LogPosition(Long.parseLong(system.get(1)), WalDirectory.parseOffset(system.get(2))),
           system.get(0),
           segmentBytes,
+          pageBytes,
           server.get(4).equals("t"),
           server.get(5).isEmpty() ? "" : ConnectionStrings.address(server.get(5), server.get(6)),
           Integer.parseInt(server.get(7)),

@@ -1,14 +1,10 @@
 package heartbeat4j.linux.database;
 
-import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
-import static java.nio.file.StandardOpenOption.WRITE;
-
 import heartbeat4j.linux.HelperProcess;
 import heartbeat4j.protocol.replication.model.LogPosition;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,7 +21,6 @@ final class WalDirectory {
   private static final Pattern SEGMENT_NAME = Pattern.compile("[0-9A-F]{24}");
   private static final Pattern RANGE = Pattern.compile("WAL statistics between \\S+ and (\\S+):");
 
-  private static final int PAGE_BYTES = 8192;
   private static final int PAGE_HEADER_BYTES = 24;
   private static final int SEGMENT_HEADER_BYTES = 40;
 
@@ -70,24 +65,19 @@ final class WalDirectory {
     return Optional.empty();
   }
 
-  /**
-   * Clears the length of the incomplete record, if any, with which a stopped replica's log ends. A
-   * replica that has read its beginning waits for the rest, which a new timeline never delivers.
-   * Without the length, it requests the log from the start of that record.
-   */
-  void discardIncompleteRecord() throws IOException {
-    LogPosition end = findEnd().orElse(LogPosition.NONE);
-    for (Segment segment : listSegments().getOrDefault(end.timeline(), List.of())) {
-      if (segment.start <= end.offset() && end.offset() < segment.end) {
-        long position = end.offset() - segment.start;
-        if (position % PAGE_BYTES == 0) {
-          position += position == 0 ? SEGMENT_HEADER_BYTES : PAGE_HEADER_BYTES;
-        }
-        try (FileChannel file = FileChannel.open(segment.file, WRITE, NOFOLLOW_LINKS)) {
-          file.write(ByteBuffer.allocate(Integer.BYTES), position);
-        }
-      }
+  /** The end of the timeline's last segment, if the last page of that file has been written. */
+  Optional<Long> findEndOfFullSegment(long timeline, int pageBytes) throws IOException {
+    List<Segment> segments = listSegments().getOrDefault(timeline, List.of());
+    if (segments.isEmpty()) {
+      return Optional.empty();
     }
+    Segment last = segments.getLast();
+    long page = last.end - pageBytes;
+    ByteBuffer header =
+        ByteBuffer.wrap(cluster.files().readPart(last.file, page - last.start, PAGE_HEADER_BYTES))
+            .order(ByteOrder.nativeOrder());
+    return Optional.of(last.end)
+        .filter(_ -> header.remaining() == PAGE_HEADER_BYTES && header.getLong(8) == page);
   }
 
   TimelineHistory history(long timeline) throws IOException {
@@ -135,6 +125,10 @@ final class WalDirectory {
     while (afterGap > 0 && segments.get(afterGap - 1).end == segments.get(afterGap).start) {
       afterGap--;
     }
+    long gap = afterGap == 0 ? begin : segments.get(afterGap - 1).end;
+    if (gap > 0 && gap < segments.get(afterGap).start && mustReplay(gap)) {
+      return findEnd(segments.subList(0, afterGap), begin);
+    }
     int first = last + 1;
     for (int step = 1; first > afterGap; step *= 2) {
       first = Math.max(afterGap, first - step);
@@ -146,6 +140,13 @@ final class WalDirectory {
       }
     }
     return findEnd(segments.subList(0, afterGap), begin);
+  }
+
+  /** A replica can have received segments beyond a gap; see {@link IncompleteRecord}. */
+  private boolean mustReplay(long offset) throws IOException {
+    return ControlData.read(cluster, cluster.dataDirectory())
+        .filter(it -> offset >= startOf(it.redoSegment(), it.segmentBytes()))
+        .isPresent();
   }
 
   /**
@@ -179,11 +180,11 @@ final class WalDirectory {
    * Converts the start of a record to the end of its predecessor. They differ if a page header lies
    * between them.
    */
-  static long endOfPreviousRecord(long start, long segmentBytes) {
+  static long endOfPreviousRecord(long start, long segmentBytes, long pageBytes) {
     if (start % segmentBytes == SEGMENT_HEADER_BYTES) {
       return start - SEGMENT_HEADER_BYTES;
     }
-    return start % PAGE_BYTES == PAGE_HEADER_BYTES ? start - PAGE_HEADER_BYTES : start;
+    return start % pageBytes == PAGE_HEADER_BYTES ? start - PAGE_HEADER_BYTES : start;
   }
 
   /** Parses an LSN such as {@code 1/6B374D8}; the empty text of a null value is 0. */

@@ -36,7 +36,6 @@ final class ReplicaKeeper {
 
   private final ReplicationContext context;
   private final LocalServer server;
-  private final ReplayWatch replay = new ReplayWatch();
   private Optional<LocalServer.Call> call = Optional.empty();
   private Optional<DataReplacement> rewind = Optional.empty();
   private Optional<Proposal> withdrawal = Optional.empty();
@@ -109,10 +108,6 @@ final class ReplicaKeeper {
         && state.readiness().permitsRestart()
         && context.peers().runsAsPrimary(record.primary())) {
       restart(now, "its program has been replaced");
-    } else if (!state.readiness().has(UnmetCondition.Kind.RESTART_WOULD_FAIL)
-        && replay.demandsRestart(observed, record)) {
-      restart(now, "it does not reach the primary's timeline");
-
     } else if (state.streaming() && state.upstream().equals(address)) {
       reset();
       trustOnceCaughtUp(now, observed);
