@@ -21,12 +21,13 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Runs rounds of administrators' mistakes, routine work and faults against a replicated database.
- * Each round ends with a power cut of the primary. It checks three promises:
+ * Each round ends with a power cut of the primary, and with a restore in which steps are forgotten.
+ * It checks these promises:
  *
  * <ul>
  *   <li>After a minute of OK, the application survives that power cut without any help.
  *   <li>At all other times, the application works, or the status names steps that make it work.
- *   <li>No acknowledged row is lost.
+ *   <li>No acknowledged row is lost, and no restore undone, without a command that says so.
  * </ul>
  */
 @LabTest
@@ -125,6 +126,7 @@ class DatabaseMistakesIT {
             failOverDespiteWarnings();
           }
           recover();
+          restoreWithForgottenSteps();
         }
         assertTrue(unaidedFailovers > 0, "the status has never been OK for a minute");
       } catch (AssertionError e) {
@@ -201,6 +203,14 @@ class DatabaseMistakesIT {
       journal.note(
           "OK after %d steps: %d acknowledged rows, none lost; %d failovers after a minute of OK"
               .formatted(stepCount, client.acknowledged().size(), unaidedFailovers));
+    }
+
+    private void restoreWithForgottenSteps() throws InterruptedException {
+      if (!List.of(OMITTED.split(",", -1)).contains("RESTORE")) {
+        reachOk();
+        new RestoreDrill(cluster, client, journal::note).run(RestoreDrill.Plan.draw(random));
+        reachService();
+      }
     }
 
     private void reachService() throws InterruptedException {
