@@ -34,7 +34,7 @@ final class FakeDriver implements DatabaseDriver {
         cluster.host().orElseThrow() + ":5432",
         "",
         /* streaming= */ false,
-        Optional.of(new DatabaseState.Primary(requirement, 0, 0, List.of(), Optional.empty()))
+        Optional.of(new DatabaseState.Primary(requirement, 0, 0, 0, List.of(), Optional.empty()))
             .filter(_ -> ready));
   }
 

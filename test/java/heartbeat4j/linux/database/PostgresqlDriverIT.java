@@ -228,13 +228,13 @@ class PostgresqlDriverIT {
   @Test
   void requirementReplacesOverridesAndHazardsAreReported() throws Exception {
     alice.sql("ALTER SYSTEM SET synchronous_standby_names = '*'");
-    alice.sql("ALTER SYSTEM SET synchronous_commit = local");
+    alice.sql("ALTER SYSTEM SET fsync = off");
     alice.sql("SELECT pg_reload_conf()");
     DatabaseState.Primary overridden = awaitPrimary(alice, it -> it.hazard().isPresent());
     assertEquals(new Requirement.Foreign("*"), overridden.requirement());
-    assertEquals(Optional.of("synchronous_commit is local"), overridden.hazard());
+    assertEquals(Optional.of("fsync is off"), overridden.hazard());
 
-    alice.sql("ALTER SYSTEM RESET synchronous_commit");
+    alice.sql("ALTER SYSTEM RESET fsync");
     alice.done(new Require(Requirement.BLOCKED));
     awaitPrimary(alice, it -> it.requirement().equals(Requirement.BLOCKED));
     alice.done(new Checkpoint());

@@ -196,6 +196,7 @@ class PostgresqlFormatsTest {
             new Requirement.Replica(BOB),
             3,
             731,
+            0,
             List.of(new DatabaseState.Session(BOB, false, true, 0x30, 0x20, 0)),
             Optional.empty()),
         primary);
@@ -218,14 +219,14 @@ class PostgresqlFormatsTest {
     List<String> lines =
         new ArrayList<>(
             List.of(
-                "server|f|0/40|16777216 8192|f|||3|on|on|\"bob\"|||731|latest|2027-01-04"
+                "server|f|0/40|16777216 8192|f|||3|731:731:|on|\"bob\"|||731|latest|2027-01-04"
                     + " 10:00:00+00"));
     for (String sender : senders) {
       lines.add("sender|" + sender);
     }
     lines.add("7|1|0/40|postgres");
     return ServerSample.parse(lines.stream().map(it -> List.of(it.split("\\|", -1))).toList())
-        .toPrimary(new DatabaseDriver.Cluster(ALICE, List.of(ALICE, BOB), Optional.empty()));
+        .toPrimary(new DatabaseDriver.Cluster(ALICE, List.of(ALICE, BOB), Optional.empty()), 0);
   }
 
   @Test

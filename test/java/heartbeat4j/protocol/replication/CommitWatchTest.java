@@ -49,12 +49,65 @@ class CommitWatchTest {
     assertFalse(watch.isBlocking(TIMEOUT));
   }
 
+  @Test
+  void commitsThatThePrimaryCannotFlushAreNotHeldAgainstTheReplica() {
+    for (int second = 0; second < 30; second++) {
+      observeCommits(second, /* waiting= */ 0, 200 + second, /* logEnd= */ 100, /* flushed= */ 100);
+    }
+
+    assertFalse(watch.isLeftBehind());
+  }
+
+  @Test
+  void replicaThatFallsEverFurtherBehindCommitsThatDoNotWaitIsLeftBehind() {
+    for (int second = 0; second < 12; second++) {
+      long end = 1000 + 100 * second;
+      observeCommits(second, /* waiting= */ 0, end, end, /* flushed= */ 1000 + 5 * second);
+    }
+
+    assertTrue(watch.isLeftBehind());
+  }
+
+  @Test
+  void slowReplicaIsNotLeftBehindByCommitsThatWait() {
+    for (int second = 0; second < 30; second++) {
+      long end = 1000 + 100 * second;
+      observeCommits(second, /* waiting= */ 1, end, end, /* flushed= */ 1000 + 5 * second);
+      assertFalse(watch.isLeftBehind());
+    }
+  }
+
+  @Test
+  void slowReplicaMayCatchUpAfterItHasReleasedTheLastCommit() {
+    observeCommits(0, /* waiting= */ 1, /* lastCommit= */ 0, /* logEnd= */ 9000, /* flushed= */ 99);
+    for (int second = 1; second < 30; second++) {
+      observeCommits(second, /* waiting= */ 0, 9000, 9000, /* flushed= */ 100 * second);
+      assertFalse(watch.isLeftBehind());
+    }
+  }
+
+  private void observeCommits(int second, int waiting, long lastCommit, long logEnd, long flushed) {
+    var session = new DatabaseState.Session(BOB, true, true, flushed, flushed, flushed);
+    watch.record(
+        new Moment(0).plus(Duration.ofSeconds(second)),
+        new DatabaseState.Primary(
+            new Requirement.Replica(BOB),
+            waiting,
+            0,
+            lastCommit,
+            List.of(session),
+            Optional.empty()),
+        logEnd,
+        0);
+  }
+
   private void observe(int second, long oldestWaiting, long flushed, long replayed) {
     var session = new DatabaseState.Session(BOB, true, true, flushed, flushed, replayed);
     watch.record(
         new Moment(0).plus(Duration.ofSeconds(second)),
         new DatabaseState.Primary(
-            new Requirement.Replica(BOB), 1, oldestWaiting, List.of(session), Optional.empty()),
-        flushed);
+            new Requirement.Replica(BOB), 1, oldestWaiting, 0, List.of(session), Optional.empty()),
+        flushed,
+        0);
   }
 }

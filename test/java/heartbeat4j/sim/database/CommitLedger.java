@@ -13,6 +13,7 @@ import heartbeat4j.sim.checks.Exemption;
 import heartbeat4j.sim.world.Time;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -29,6 +30,9 @@ final class CommitLedger {
       NodeName from, Optional<SimulatedMember> daemon, DataDirectory directory) {}
 
   private final SimulatedDatabase database;
+
+  /** The commits that have not waited, by their time. */
+  private final NavigableMap<Long, WalRecord> unwaited = new TreeMap<>();
 
   /** The copies that have stored each ballot above the one in force. */
   private final SortedMap<Ballot, Map<NodeName, Long>> acceptors = new TreeMap<>();
@@ -139,6 +143,24 @@ final class CommitLedger {
         server.name(),
         commit,
         now());
+  }
+
+  void onCompletedWithoutWaiting(WalRecord commit) {
+    unwaited.put(database.now(), commit);
+  }
+
+  /** A failover now must lose none of the commits of that period that have not waited. */
+  void requireUnwaitedCommitsOnReplica(long from, long until) {
+    Map.Entry<Long, WalRecord> commit = unwaited.floorEntry(until);
+    if (commit != null && commit.getKey() >= from && record.replica().isPresent()) {
+      require(
+          database.server(record.replica().get()).directory().holds(commit.getValue()),
+          "a failover to %s at %s s would lose the commit %s from %s s, which has not waited",
+          record.replica().get(),
+          now(),
+          commit.getValue(),
+          Time.text(commit.getKey()));
+    }
   }
 
   private void requireNamedNodesHaveEveryCommit() {

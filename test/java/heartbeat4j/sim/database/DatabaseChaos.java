@@ -58,6 +58,7 @@ public final class DatabaseChaos {
     beginHostConditions();
     DatabaseRestores restores = new DatabaseRestores(database, random);
     repeat(4, 10, "OPERATOR may restore a backup", restores::restoreAtRandom);
+    repeat(3, 4, "CLIENTS CHANGE synchronous_commit", _ -> database.setUnwaitedShare(anyShare()));
   }
 
   private void beginHostConditions() {
@@ -113,6 +114,10 @@ public final class DatabaseChaos {
     long end = database.now() + random.nextLong(4 * unit);
     database.trace("world", "until " + Time.text(end));
     return end;
+  }
+
+  private double anyShare() {
+    return any(List.of(0.0, 0.1, 0.9, 1.0));
   }
 
   private Requirement anyRequirement() {
@@ -206,6 +211,7 @@ public final class DatabaseChaos {
     healed = true;
     database.setFaultShares(0, 0);
     database.pauseClientsUntil(0);
+    database.setUnwaitedShare(0);
     for (SimulatedServer server : database.servers()) {
       server.heal();
       database.file(server.name()).hangUntil(0);

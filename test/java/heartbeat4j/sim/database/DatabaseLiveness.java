@@ -19,6 +19,9 @@ public final class DatabaseLiveness {
    */
   private static final long DROP_ALLOWANCE = 1500 * MILLISECOND;
 
+  /** For how long the specification lets a lost replica stay named without a completed commit. */
+  static final long UNCONFIRMED_MAX = 8 * SECOND;
+
   private final SimulatedDatabase database;
   private final List<NodeName> members;
   private final List<NodeName> dataNodes;
@@ -108,13 +111,7 @@ public final class DatabaseLiveness {
     SimulatedServer primary = database.server(database.record().primary());
     long limit = database.options().timeout().toNanos() + DROP_ALLOWANCE;
     long end = database.now() + 2 * limit;
-    int way = database.random().nextInt(3);
-    database.trace(replica.name(), "REPLICA IS LOST in way " + way);
-    switch (way) {
-      case 0 -> replica.crash();
-      case 1 -> replica.hangUntil(end);
-      default -> replica.blockPortUntil(end);
-    }
+    lose(replica, end);
     while (database.now() < end) {
       database.runFor(50 * MILLISECOND);
       require(
@@ -125,5 +122,39 @@ public final class DatabaseLiveness {
           Time.text(limit));
     }
     awaitProtection();
+  }
+
+  /** The replica is lost while all commits, some, or a single one do not wait for it. */
+  public void verifyLossOfReplicaWithUnwaitedCommits() {
+    SimulatedServer primary = database.server(database.record().primary());
+    long start = database.now();
+    long end = start + UNCONFIRMED_MAX + 4 * SECOND;
+    lose(database.server(database.record().replica().orElseThrow()), end);
+    if (database.random().nextInt(3) == 0) {
+      database.pauseClientsUntil(end);
+      database.runFor(database.random().nextLong(3 * SECOND));
+      primary.commitWithoutWaiting(100);
+    } else {
+      database.setUnwaitedShare(database.random().nextBoolean() ? 1 : 0.5);
+    }
+    // With alone=no, the specification excepts the first second while other commits wait.
+    while (database.now() < end) {
+      long from =
+          (!database.options().alone() && primary.waitedNanos() > 0) ? start + SECOND : start;
+      database.ledger().requireUnwaitedCommitsOnReplica(from, database.now() - UNCONFIRMED_MAX);
+      database.runFor(100 * MILLISECOND);
+    }
+    database.setUnwaitedShare(0);
+    awaitProtection();
+  }
+
+  private void lose(SimulatedServer replica, long until) {
+    int way = database.random().nextInt(3);
+    database.trace(replica.name(), "REPLICA IS LOST in way " + way);
+    switch (way) {
+      case 0 -> replica.crash();
+      case 1 -> replica.hangUntil(until);
+      default -> replica.blockPortUntil(until);
+    }
   }
 }

@@ -41,9 +41,10 @@ class RemovedRuleTest {
     "RESTART_REQUIRES_NOBODY, 1",
     "DROP_BEFORE_RECORD, 2",
     "DROP_WITHOUT_MAJORITY, 2",
-    "ADD_WITHOUT_CHECKPOINT, 19",
+    "ONLY_WAITING_COMMITS_COUNT, 0",
+    "ADD_WITHOUT_CHECKPOINT, 25",
     "ADD_WITHOUT_CATCHING_UP, 5",
-    "ANSWER_BEFORE_FSYNC, 47"
+    "ANSWER_BEFORE_FSYNC, 78"
   })
   void randomRunFindsTheRemovedRule(ReplicationSabotage sabotage, long first) {
     Optional<RulesTrial.Result> found =

@@ -11,6 +11,8 @@ enum ReplicationSabotage {
   DROP_BEFORE_RECORD,
   /** The primary's own copy suffices to remove the replica from the record. */
   DROP_WITHOUT_MAJORITY,
+  /** The primary keeps a lost replica until a commit waits for it. */
+  ONLY_WAITING_COMMITS_COUNT,
   /** A replica is entered before the checkpointer has loaded the requirement. */
   ADD_WITHOUT_CHECKPOINT,
   /** A replica is entered although it has not flushed the earlier commits. */

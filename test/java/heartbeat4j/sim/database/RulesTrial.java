@@ -56,14 +56,15 @@ final class RulesTrial {
     chaos = new DatabaseChaos(database, random, it -> reboot(cluster.host(it)));
   }
 
-  /** With a sabotage, the run ends before the healing, so only a check of safety can fail. */
+  /** With a sabotage of safety, the run ends before the healing, so only such a check can fail. */
   static Result run(long seed, ReplicationSabotage sabotage, Consumer<String> transcript) {
     RulesTrial trial = new RulesTrial(seed, transcript);
     trial.database.setSabotage(sabotage);
     Optional<RuntimeException> failure = Optional.empty();
     try {
       trial.injectFaults();
-      if (sabotage == ReplicationSabotage.NONE) {
+      if (sabotage == ReplicationSabotage.NONE
+          || sabotage == ReplicationSabotage.ONLY_WAITING_COMMITS_COUNT) {
         trial.heal();
         trial.verifyLiveness();
       }
@@ -237,6 +238,7 @@ final class RulesTrial {
     }
     liveness().verifySwitchover(ownership::switchOverTo);
     liveness().verifyLossOfReplica();
+    liveness().verifyLossOfReplicaWithUnwaitedCommits();
   }
 
   /** In a healthy cluster, any one member may leave, and another may become a witness. */

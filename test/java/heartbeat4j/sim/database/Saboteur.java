@@ -61,7 +61,9 @@ final class Saboteur {
 
   DatabaseState forge(DatabaseState state) {
     boolean caughtUp = is(ReplicationSabotage.ADD_WITHOUT_CATCHING_UP);
-    if (state.primary().isEmpty() || !(caughtUp || is(ReplicationSabotage.ADD_WITHOUT_SENT))) {
+    boolean positions = caughtUp || is(ReplicationSabotage.ADD_WITHOUT_SENT);
+    boolean commits = is(ReplicationSabotage.ONLY_WAITING_COMMITS_COUNT);
+    if (state.primary().isEmpty() || !(positions || commits)) {
       return state;
     }
     DatabaseState.Primary primary = state.primary().get();
@@ -80,8 +82,10 @@ final class Saboteur {
                 primary.requirement(),
                 primary.waitingCommits(),
                 primary.oldestWaiting(),
+                commits ? 0 : primary.lastCommit(),
                 primary.sessions().stream()
-                    .map(it -> at(it, caughtUp ? end : Math.min(end, it.flushed())))
+                    .map(
+                        it -> positions ? at(it, caughtUp ? end : Math.min(end, it.flushed())) : it)
                     .toList(),
                 primary.hazard())),
         state.readiness(),

@@ -48,6 +48,7 @@ public final class SimulatedDatabase {
   private double slowShare;
   private double failureShare;
   private long idleUntil;
+  private double unwaitedShare;
 
   /** No host has data before {@link #initialize}. */
   public SimulatedDatabase(
@@ -104,6 +105,8 @@ public final class SimulatedDatabase {
       if (now() >= idleUntil && server.acceptsWrites()) {
         if (random.nextInt(12) == 0) {
           server.writeWithoutCommit(200 + random.nextInt(30_000));
+        } else if (unwaitedShare > 0 && random.nextDouble() < unwaitedShare) {
+          server.commitWithoutWaiting(50 + random.nextInt(200));
         } else {
           server.commit(50 + random.nextInt(200));
         }
@@ -260,6 +263,11 @@ public final class SimulatedDatabase {
 
   void pauseClientsUntil(long time) {
     idleUntil = time;
+  }
+
+  /** The share of the commits that have a lowered synchronous_commit. */
+  void setUnwaitedShare(double share) {
+    unwaitedShare = share;
   }
 
   void setSabotage(ReplicationSabotage chosen) {

@@ -67,6 +67,12 @@ public final class SimulatedServer {
   /** How many bytes of an incomplete record are flushed after the last complete one. */
   private long partialBytes;
 
+  /**
+   * Set when a commit completes, and cleared by the inspection that updates {@link #lastCommit}.
+   */
+  private boolean committed;
+
+  private long lastCommit;
   private WalRecord replayed = directory.flushed;
   private long hungUntil;
   private boolean keepsMoreLog;
@@ -258,6 +264,8 @@ public final class SimulatedServer {
     waiting.clear();
     senders.clear();
     receiver = Optional.empty();
+    committed = false;
+    lastCommit = 0;
     releasedUpTo = 0;
     properlyReleasedUpTo = 0;
     partialBytes = 0;
@@ -382,6 +390,17 @@ public final class SimulatedServer {
         });
   }
 
+  /** A client commits with synchronous_commit = off, and the WAL writer flushes that later. */
+  void commitWithoutWaiting(long bytes) {
+    if (acceptsWrites()) {
+      WalRecord record = directory.written.append(bytes);
+      directory.written = record;
+      committed = true;
+      database.ledger().onCompletedWithoutWaiting(record);
+      later(database.duration(200 * MILLISECOND), () -> flush(record));
+    }
+  }
+
   /** An open transaction writes a large record, of which the WAL writer flushes only a part. */
   void writeWithoutCommit(long bytes) {
     if (acceptsWrites() && waiting.size() < CLIENTS_MAX) {
@@ -415,6 +434,7 @@ public final class SimulatedServer {
       long end = commit.record().end();
       if (!waits || end <= releasedUpTo) {
         waiting.remove(commit);
+        committed = true;
         boolean overridden = end > properlyReleasedUpTo && (waits || inCheckpointer.overridden());
         database.ledger().onAcknowledged(this, commit.record(), overridden);
       }
@@ -536,10 +556,13 @@ public final class SimulatedServer {
   }
 
   private DatabaseState.Primary inspectPrimary() {
+    lastCommit = committed ? directory.written.end() : lastCommit;
+    committed = false;
     return new DatabaseState.Primary(
         loaded.requirement(),
         waiting.size(),
         waiting.isEmpty() ? 0 : waiting.getFirst().record().end(),
+        lastCommit,
         senders.values().stream().map(WalStream::session).toList(),
         Optional.empty());
   }

@@ -101,6 +101,7 @@ public final class DatabaseTrial {
       liveness.verifySwitchover(this::move);
     } else {
       liveness.verifyLossOfReplica();
+      liveness.verifyLossOfReplicaWithUnwaitedCommits();
     }
   }
 

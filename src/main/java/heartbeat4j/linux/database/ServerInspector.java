@@ -186,7 +186,7 @@ final class ServerInspector {
         address,
         upstream,
         !upstream.isEmpty() && upstream.equals(sample.streamingFrom()),
-        replica ? Optional.empty() : Optional.of(sample.toPrimary(members)));
+        replica ? Optional.empty() : Optional.of(sample.toPrimary(members, answer.lastCommit())));
   }
 
   /** Whether a replica can follow its primary only after a restart. */

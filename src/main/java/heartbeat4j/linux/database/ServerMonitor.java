@@ -30,7 +30,7 @@ final class ServerMonitor implements AutoCloseable {
 
   /** What the server has answered. */
   sealed interface Reading {
-    record Answered(ServerSample sample, LogPosition logEnd, LogPosition secured)
+    record Answered(ServerSample sample, LogPosition logEnd, LogPosition secured, long lastCommit)
         implements Reading {}
 
     record Unanswered(Activity activity) implements Reading {}
@@ -42,6 +42,7 @@ final class ServerMonitor implements AutoCloseable {
   private static final class Connection {
     final PsqlSession session;
     final Postmaster postmaster;
+    final CommitDetector commits = new CommitDetector();
     LogPosition secured = LogPosition.NONE;
 
     /** A primary's insert position that becomes {@link #secured} once it has been flushed. */
@@ -104,8 +105,8 @@ final class ServerMonitor implements AutoCloseable {
     }
     close();
     String target = ConnectionStrings.local(postmaster) + " replication=database";
-    Connection created =
-        new Connection(PsqlSession.open(cluster, target, ServerSample.PROLOGUE), postmaster);
+    String prologue = ServerSample.PROLOGUE + CommitDetector.PROLOGUE;
+    Connection created = new Connection(PsqlSession.open(cluster, target, prologue), postmaster);
     connection = Optional.of(created);
     return created;
   }
@@ -114,7 +115,7 @@ final class ServerMonitor implements AutoCloseable {
       PostgresqlCluster cluster, Connection current, ServerSample sample) throws IOException {
     current.secured = new LogPosition(sample.flushed().timeline(), sample.offset());
     if (sample.receiverStarted()) {
-      return new Reading.Answered(sample, sample.flushed(), current.secured);
+      return new Reading.Answered(sample, sample.flushed(), current.secured, 0);
     }
     // The server does not know yet how much log it has.
     if (current.localEnd.isEmpty()) {
@@ -122,11 +123,14 @@ final class ServerMonitor implements AutoCloseable {
     }
     LogPosition end =
         LogPosition.later(sample.flushed(), current.localEnd.orElse(LogPosition.NONE));
-    return new Reading.Answered(sample, end, current.secured);
+    return new Reading.Answered(sample, end, current.secured, 0);
   }
 
   /** The flush position may lie within a record, which a crash discards; an insert position not. */
   private static Reading readPrimary(Connection current, ServerSample sample) throws IOException {
+    if (!current.commits.examine(current.session, sample, ANSWER_MAX)) {
+      return new Reading.Unanswered(Activity.UNRESPONSIVE);
+    }
     LogPosition flushed = sample.flushed();
     LogPosition inserted = new LogPosition(flushed.timeline(), sample.offset());
     if (flushed.hasReached(inserted)) {
@@ -150,7 +154,7 @@ final class ServerMonitor implements AutoCloseable {
       current.secured = checkpoint;
       flushed = LogPosition.later(flushed, checkpoint);
     }
-    return new Reading.Answered(sample, flushed, current.secured);
+    return new Reading.Answered(sample, flushed, current.secured, current.commits.lastCommit());
   }
 
   private static boolean isRejecting(PostgresqlCluster cluster, Postmaster postmaster)

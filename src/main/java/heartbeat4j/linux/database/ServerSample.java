@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -20,6 +19,7 @@ import java.util.stream.Stream;
  * @param receiverStarted a replica has read its local log to the end, and has asked for more
  * @param streamingFrom the address from which a replica receives the log, or empty
  * @param oldestWaiting the lowest transaction number among the waiting commits, or 0
+ * @param snapshot which transactions had ended before the offset was read, as a pg_snapshot
  * @param limitsIfPaused {@link ManagedSettings#RUNNING_LIMITS} while the replay is paused
  * @param senders the replication connections, newest first
  */
@@ -34,6 +34,7 @@ record ServerSample(
     String streamingFrom,
     int waitingCommits,
     long oldestWaiting,
+    String snapshot,
     Settings settings,
     List<Long> limitsIfPaused,
     List<Sender> senders) {
@@ -48,7 +49,7 @@ record ServerSample(
         pg_last_wal_receive_lsn() IS NOT NULL,
         receiver.sender_host, receiver.sender_port,
         waiting.count,
-        current_setting('synchronous_commit'), current_setting('fsync'),
+        pg_current_snapshot(), current_setting('fsync'),
         translate(current_setting('synchronous_standby_names'), E'\\t\\n\\r', '   '),
         translate(current_setting('primary_conninfo'), E'\\t\\n\\r', '   '),
         CASE WHEN NOT recovery THEN '' WHEN pg_is_wal_replay_paused() THEN %s END,
@@ -68,17 +69,9 @@ record ServerSample(
   /** IDENTIFY_SYSTEM comes last, so that a promoted server never has its former timeline. */
   static final String QUERY = "EXECUTE server \\; EXECUTE senders; IDENTIFY_SYSTEM;";
 
-  /** With these values of synchronous_commit, a commit waits for the replica's flush. */
-  private static final Set<String> SAFE_COMMIT_LEVELS = Set.of("on", "remote_apply");
-
   /** The values that are in force, and the time of the last reload. */
   record Settings(
-      String synchronousCommit,
-      boolean fsync,
-      String standbyNames,
-      String conninfo,
-      String timeline,
-      String loadTime) {}
+      boolean fsync, String standbyNames, String conninfo, String timeline, String loadTime) {}
 
   /** One row of pg_stat_replication. */
   record Sender(
@@ -111,8 +104,8 @@ record ServerSample(
           server.get(5).isEmpty() ? "" : ConnectionStrings.address(server.get(5), server.get(6)),
           Integer.parseInt(server.get(7)),
           Long.parseLong(server.get(13)),
+          server.get(8),
           new Settings(
-              server.get(8),
               server.get(9).equals("on"),
               server.get(10),
               server.get(11),
@@ -141,14 +134,11 @@ record ServerSample(
         WalDirectory.parseOffset(row.get(8)));
   }
 
-  DatabaseState.Primary toPrimary(DatabaseDriver.Cluster members) {
+  DatabaseState.Primary toPrimary(DatabaseDriver.Cluster members, long lastCommit) {
     List<DatabaseState.Session> sessions = new ArrayList<>();
     List<String> hazards = new ArrayList<>();
     if (!settings.fsync) {
       hazards.add("fsync is off");
-    }
-    if (!SAFE_COMMIT_LEVELS.contains(settings.synchronousCommit)) {
-      hazards.add("synchronous_commit is " + settings.synchronousCommit);
     }
     if (!sendersNamed(ReplicaNames.BLOCKED).isEmpty()) {
       hazards.add("a replication client uses the name \"" + ReplicaNames.BLOCKED + "\"");
@@ -169,6 +159,7 @@ record ServerSample(
         ReplicaNames.parse(settings.standbyNames, members.dataNodes()),
         waitingCommits,
         oldestWaiting,
+        lastCommit,
         sessions,
         hazards.stream().findFirst());
   }

@@ -96,9 +96,9 @@ record SessionCheck(
 
   Findings run() throws IOException {
     String address = members.host().orElse("").replaceFirst("%.*", "");
+    String query = QUERY.formatted(address) + LoweredCommits.QUERY;
     HelperProcess.Result result =
-        PsqlSession.attempt(
-            cluster, ConnectionStrings.local(postmaster), QUERY.formatted(address), TIMEOUT);
+        PsqlSession.attempt(cluster, ConnectionStrings.local(postmaster), query, TIMEOUT);
     if (!result.succeeded()) {
       return new Findings(
           List.of(describeRefusal(ProgramErrors.describeWithDetail(result))),
@@ -130,6 +130,8 @@ record SessionCheck(
           HostChecks.notSetUp(
               cluster.instance(), "pg_hba.conf does not admit its address " + row.get(1)));
     }
+    LoweredCommits.describe(select(rows, LoweredCommits.ROW), members.self(), postmaster.port())
+        .ifPresent(unmet::add);
     return new Findings(
         unmet,
         computeChecksums(rows),

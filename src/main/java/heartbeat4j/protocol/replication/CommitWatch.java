@@ -8,7 +8,7 @@ import heartbeat4j.protocol.replication.model.Requirement;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Watches whether the required replica is connected, and whether it releases waiting commits. */
+/** Watches whether the required replica is connected, and whether it confirms the commits. */
 final class CommitWatch {
   /** Lets a replica reconnect after a restart of either server. */
   private static final Duration RECONNECT_TIME = Duration.ofMillis(500);
@@ -21,6 +21,10 @@ final class CommitWatch {
   /** The most that is reserved, within the timeout, for changing the record and the requirement. */
   private static final Duration RELEASE_TIME_MAX = Duration.ofMillis(500);
 
+  /** However long commits may wait, those that do not wait stay unconfirmed only this long. */
+  private static final Duration UNCONFIRMED_TIME_MAX = Duration.ofSeconds(5);
+
+  private final UnconfirmedCommits unconfirmed = new UnconfirmedCommits();
   private Optional<Requirement> requirement = Optional.empty();
   private long flushed;
   private long replayed;
@@ -34,7 +38,8 @@ final class CommitWatch {
   private Moment stalledSince = Moment.NEVER;
   private Moment disconnectedSince = Moment.NEVER;
 
-  void record(Moment at, DatabaseState.Primary primary, long logEnd) {
+  /** The floor tells what a replica has that has been absent since this watch began. */
+  void record(Moment at, DatabaseState.Primary primary, long logEnd, long floor) {
     Optional<DatabaseState.Session> session =
         primary.requirement() instanceof Requirement.Replica(NodeName node)
             ? primary.sessionOf(node)
@@ -42,6 +47,7 @@ final class CommitWatch {
     if (!requirement.equals(Optional.of(primary.requirement()))) {
       requirement = Optional.of(primary.requirement());
       flushed = -1;
+      unconfirmed.restart();
       disconnectedSince = Moment.NEVER;
     }
     long reached = session.map(DatabaseState.Session::flushed).orElse(0L);
@@ -50,6 +56,13 @@ final class CommitWatch {
     boolean sameCommit = primary.oldestWaiting() != 0 && primary.oldestWaiting() == oldestWaiting;
     boolean progress =
         (sameCommit && flushed >= awaitedOffset) ? applied > replayed : reached > flushed;
+    boolean justLeft = session.isEmpty() && disconnectedSince.equals(Moment.NEVER);
+    unconfirmed.record(
+        at,
+        primary,
+        logEnd,
+        Math.max(floor, Math.max(flushed, reached)),
+        justLeft || reached > flushed || applied > replayed);
     oldestWaiting = primary.oldestWaiting();
     awaitedOffset = sameCommit ? awaitedOffset : logEnd;
     replayed = applied;
@@ -73,6 +86,11 @@ final class CommitWatch {
     Duration releaseTime = Durations.shorter(RELEASE_TIME_MAX, Durations.divide(timeout, 3));
     return isStalled()
         && (isDisconnected() || observedAt.hasReached(progressAt.plus(timeout.minus(releaseTime))));
+  }
+
+  /** Whether a failover would lose more than the last seconds of the commits that do not wait. */
+  boolean isLeftBehind() {
+    return observedAt.hasReached(unconfirmed.lackingSince().plus(UNCONFIRMED_TIME_MAX));
   }
 
   boolean hasExceeded(Duration timeout) {

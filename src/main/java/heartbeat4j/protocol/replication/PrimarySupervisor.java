@@ -83,7 +83,8 @@ final class PrimarySupervisor {
     previousLogEnd = logEnd;
     Optional<DatabaseState.Primary> primary = observed.state().primary();
     logEnd = primary.isPresent() ? observed.state().logEnd().offset() : Long.MAX_VALUE;
-    primary.ifPresent(it -> commits.record(observed.requestedAt(), it, logEnd));
+    long floor = observed.expected().floor().offset();
+    primary.ifPresent(it -> commits.record(observed.requestedAt(), it, logEnd, floor));
   }
 
   private void decide(Moment now, ServerInspection observed, ReplicationRecord record) {
@@ -136,8 +137,9 @@ final class PrimarySupervisor {
   }
 
   /**
-   * A replica that is merely absent is kept until a commit waits for it. It then stays eligible if
-   * the database is idle, the whole cluster shuts down, or the primary's own disk hangs.
+   * A replica that is merely absent is kept until a commit waits for it, or completes without it.
+   * It then stays eligible if the database is idle, the whole cluster shuts down, or the primary's
+   * own disk hangs.
    */
   private Optional<String> findReasonToGiveUp(
       DatabaseState.Primary primary, ReplicationRecord record, NodeName node) {
@@ -156,6 +158,9 @@ final class PrimarySupervisor {
       return Optional.of(
           "commits wait for it, and it "
               + (commits.isDisconnected() ? "is disconnected" : "makes no progress"));
+    }
+    if (commits.isLeftBehind()) {
+      return Optional.of("it has not confirmed commits that did not wait for it");
     }
     PeerReports peers = context.peers();
     if (other

@@ -136,12 +136,12 @@ class ReplicatedStatusTest {
 
   @Test
   void unprotectedPrimaryIsReportedWithItsCause() {
-    cluster.report(ALICE, ServerCondition.PRIMARY_UNPROTECTED, "synchronous_commit is off");
+    cluster.report(ALICE, ServerCondition.PRIMARY_UNPROTECTED, "fsync is off");
 
     assertProblems(
         """
         warning no_synchronous_replica: alice may acknowledge commits that no replica has \
-        (synchronous_commit is off)
+        (fsync is off)
           on alice, undo that setting or disconnect that client
         """);
     assertEquals(

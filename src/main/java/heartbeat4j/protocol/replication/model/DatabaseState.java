@@ -99,6 +99,8 @@ public record DatabaseState(
    * @param requirement the setting in force, wherever it comes from
    * @param waitingCommits how many sessions wait for the synchronous replica
    * @param oldestWaiting identifies the oldest of these commits; 0 if that is unknown
+   * @param lastCommit the end of the inserted log at the first inspection after the newest
+   *     completed commit, whether or not that has waited; 0 if none has been seen
    * @param sessions at most one for each node, and only those of the cluster's replication role
    * @param hazard why a commit may be acknowledged without being safe on the required replica, such
    *     as another client with that replica's name; a clause
@@ -107,6 +109,7 @@ public record DatabaseState(
       Requirement requirement,
       int waitingCommits,
       long oldestWaiting,
+      long lastCommit,
       List<Session> sessions,
       Optional<String> hazard) {
     public Primary {

@@ -23,6 +23,7 @@ public record UnmetCondition(Kind kind, String cause, String remedy) {
 
   /** The names are sent to the other members: add, but never rename. */
   public enum Kind {
+    COMMITS_DO_NOT_WAIT(Impact.NOTHING, "a failover from %s can lose the last seconds of commits"),
     NOT_CHECKED(Impact.NOTHING, "%s has not finished the checks of its server"),
     NOT_INSTALLED(Impact.NOTHING, "%s has no server for it"),
     NOT_SET_UP(Impact.NOTHING, "%s has not been set up for replication"),

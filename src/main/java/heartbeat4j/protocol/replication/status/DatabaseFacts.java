@@ -193,8 +193,10 @@ record DatabaseFacts(ReplicationView view, DatabaseContext context) {
     if (!restored.isEmpty()) {
       return "the data on %s has been restored or replaced".formatted(join(restored));
     }
+    boolean lowered = readinessOf(record.primary()).has(UnmetCondition.Kind.COMMITS_DO_NOT_WAIT);
     return record.replica().isPresent()
-        ? "every commit is on " + join(namedNodes())
+        ? (lowered ? "all but the newest commits are on " : "every commit is on ")
+            + join(namedNodes())
         : "only %s has the commits since %s"
             .formatted(record.primary(), context.timeFormat().apply(record.changedAt()));
   }
