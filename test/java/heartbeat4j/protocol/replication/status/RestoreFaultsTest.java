@@ -59,6 +59,14 @@ class RestoreFaultsTest {
     assertTrue(outage.nextStep().contains("put the former data directory back"), outage::nextStep);
   }
 
+  @Test
+  void nobodyWaitsForAReplicaWithoutData() {
+    restore(ALICE);
+    cluster.emptied(BOB).unowned();
+
+    assertTrue(nextStep().contains("put the former data directory back"), this::nextStep);
+  }
+
   private void restore(NodeName node) {
     cluster.report(node, ServerCondition.NEEDS_COPY, "").unmet(node, Kind.RESTORED, "", "");
   }

@@ -46,7 +46,9 @@ record RestoreFaults(DatabaseFacts facts) {
       return "";
     }
     Optional<NodeName> complete =
-        facts.namedNodes().stream().filter(it -> !facts.isRestored(it)).findFirst();
+        facts.namedNodes().stream()
+            .filter(it -> !facts.isRestored(it) && facts.stateOf(it) != State.NEEDS_COPY)
+            .findFirst();
     if (complete.isEmpty()) {
       return "put the former data directory back, or accept a loss on another node and then ";
     }
@@ -56,6 +58,9 @@ record RestoreFaults(DatabaseFacts facts) {
       first = "run ha enable %s, ".formatted(group);
     } else if (facts.view().settings().suspended()) {
       first = "end the maintenance, ";
+    }
+    if (facts.stateOf(complete.get()) == State.OFFLINE) {
+      first += "start %s, ".formatted(complete.get());
     }
     return first + "wait until %s is the primary, and then ".formatted(complete.get());
   }

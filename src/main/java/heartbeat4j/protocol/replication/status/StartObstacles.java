@@ -119,6 +119,12 @@ record StartObstacles(DatabaseFacts facts) {
     if (obstacles.size() < facts.namedNodes().size()) {
       return Optional.empty();
     }
+    Optional<NodeName> restored = facts.namedNodes().stream().filter(facts::isRestored).findFirst();
+    if (restored.isPresent()) {
+      String choice = new RestoreFaults(facts).describeChoice(restored.get());
+      return Optional.of(
+          new Diagnosis(Code.NO_SYNCHRONOUS_REPLICA, facts.describeCopies(record), choice));
+    }
     String states =
         obstacles.stream()
             .map(it -> (obstacles.size() == 1 ? "it" : it.node()) + " " + it.predicate())
@@ -147,20 +153,6 @@ record StartObstacles(DatabaseFacts facts) {
             .sorted(Comparator.comparing(it -> facts.obstacleOf(it.node()).isPresent()))
             .map(NodeObstacle::remedy)
             .collect(Collectors.joining(", or "));
-    Optional<NodeName> restored = facts.namedNodes().stream().filter(facts::isRestored).findFirst();
-    if (restored.isPresent()) {
-      String others =
-          obstacles.stream()
-              .filter(it -> !facts.isRestored(it.node()))
-              .map(it -> ", and %s %s".formatted(it.node(), it.predicate()))
-              .collect(Collectors.joining());
-      return Optional.of(
-          new Diagnosis(
-              Code.NO_SYNCHRONOUS_REPLICA,
-              facts.describeCopies(record) + others,
-              details,
-              new RestoreFaults(facts).describeChoice(restored.get())));
-    }
     String wayOut =
         obstacles.stream().allMatch(NodeObstacle::mayLast) ? describeAcceptingLoss(record) : "";
     return Optional.of(
