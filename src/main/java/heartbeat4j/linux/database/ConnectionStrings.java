@@ -13,13 +13,13 @@ final class ConnectionStrings {
   private static final Pattern ADDRESS = Pattern.compile("\\[?([\\w.:%-]+)]?:([0-9]{1,5})");
   private static final Pattern HOST_AND_PORT = Pattern.compile("host=(\\S+) port=([0-9]+) ");
 
-  /** Overrides the operator's settings that would log, slow down or end the driver's sessions. */
+  /** Overrides the operator's settings that would log or slow down the driver's sessions. */
   private static final String LOCAL_OPTIONS =
       "-c log_statement=none -c log_duration=off -c log_min_duration_statement=-1"
           + " -c log_min_duration_sample=-1 -c log_transaction_sample_rate=0"
           + " -c log_replication_commands=off -c log_min_messages=fatal"
           + " -c log_min_error_statement=panic -c client_min_messages=error"
-          + " -c statement_timeout=0 -c idle_session_timeout=0 -c jit=off"
+          + " -c jit=off"
           + " -c role=none -c search_path=pg_catalog -c default_transaction_read_only=off"
           + " -c default_transaction_isolation=read\\ committed";
 
@@ -37,7 +37,7 @@ final class ConnectionStrings {
             quote(postmaster.socketDirectory()),
             postmaster.port(),
             quote("heartbeat (monitor)"),
-            quote(LOCAL_OPTIONS));
+            quote(LOCAL_OPTIONS + " " + withoutTimeouts(postmaster.version())));
   }
 
   /** The value of primary_conninfo. */
@@ -49,8 +49,15 @@ final class ConnectionStrings {
   /** Connects to the source of a comparison, rewind or copy, under a name that no node has. */
   static String source(PostgresqlInstance instance, String address) throws IOException {
     return remote(instance, address)
-        + " dbname=postgres application_name='heartbeat (copy)'"
+        + " dbname=postgres application_name='heartbeat (copy)' options="
+        + quote(withoutTimeouts(instance.version()))
         + KEEPALIVES;
+  }
+
+  /** A server refuses a connection with a setting that it does not know. */
+  private static String withoutTimeouts(int version) {
+    return "-c statement_timeout=0 -c idle_session_timeout=0"
+        + (version >= 17 ? " -c transaction_timeout=0" : "");
   }
 
   private static String remote(PostgresqlInstance instance, String address) throws IOException {

@@ -11,8 +11,10 @@ import java.util.Optional;
  *
  * @param socketDirectory empty if it has no Unix socket yet
  * @param status such as "starting"; empty if it is unknown
+ * @param version the major version
  */
-record Postmaster(ClusterProcesses.Entry process, int port, String socketDirectory, String status) {
+record Postmaster(
+    ClusterProcesses.Entry process, int port, String socketDirectory, String status, int version) {
   /** Whether it has finished its start, and has not begun to shut down. */
   boolean ready() {
     return status.equals("ready");
@@ -44,7 +46,12 @@ record Postmaster(ClusterProcesses.Entry process, int port, String socketDirecto
       return Optional.empty();
     }
     return Optional.of(
-        new Postmaster(process.get(), number(lines, 3), line(lines, 4), line(lines, 7)));
+        new Postmaster(
+            process.get(),
+            number(lines, 3),
+            line(lines, 4),
+            line(lines, 7),
+            cluster.instance().version()));
   }
 
   private static int number(List<String> lines, int index) {

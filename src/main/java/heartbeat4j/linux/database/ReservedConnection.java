@@ -43,7 +43,7 @@ final class ReservedConnection implements AutoCloseable {
           close();
           String target =
               ConnectionStrings.source(cluster.instance(), state.address())
-                  + " options='-c idle_session_timeout=0' application_name="
+                  + " application_name="
                   + NAME;
           session = Optional.of(PsqlSession.open(cluster, target, ""));
         }

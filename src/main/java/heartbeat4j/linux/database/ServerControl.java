@@ -88,7 +88,8 @@ final class ServerControl {
   Optional<Postmaster> findLastSeen() throws IOException {
     Optional<Postmaster> last = lastSeen;
     return last.isPresent() && last.get().process().isAlive()
-        ? last.map(it -> new Postmaster(it.process(), it.port(), it.socketDirectory(), ""))
+        ? last.map(
+            it -> new Postmaster(it.process(), it.port(), it.socketDirectory(), "", it.version()))
         : Optional.empty();
   }
 
@@ -213,7 +214,10 @@ final class ServerControl {
       throw new IOException("the server is running");
     }
     endLeftovers(cluster);
-    cluster.files().delete(Postmaster.pidFile(cluster));
+    // A copy can replace a directory that root has filled, and that the owner cannot enter.
+    if (cluster.owns(cluster.dataDirectory())) {
+      cluster.files().delete(Postmaster.pidFile(cluster));
+    }
     String directories =
         cluster.config().value("unix_socket_directories").orElse("/var/run/postgresql");
     for (String directory : directories.split(",", -1)) {
