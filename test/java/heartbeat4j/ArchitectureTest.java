@@ -265,6 +265,43 @@ class ArchitectureTest {
         .check(product.that(resideOutsideOfPackage("heartbeat4j.linux..")));
   }
 
+  /** The exceptions read /proc, or write to /etc/systemd. */
+  @Test
+  void databaseFilesAreOpenedAndChangedOnlyAsTheirOwner() {
+    Set<String> fileApis =
+        Set.of(
+            "Files",
+            "File",
+            "FileInputStream",
+            "FileOutputStream",
+            "RandomAccessFile",
+            "DurableFile");
+    String metadata =
+        "is[A-Z].*|get[A-Z].*|exists|notExists|length|size|lastModified|readAttributes|readSymbolicLink|toPath"
+            + "|temporaryPath|describeCause";
+
+    Set<String> users =
+        product.that(resideInAPackage("heartbeat4j.linux.database")).stream()
+            .flatMap(type -> type.getCodeUnitAccessesFromSelf().stream())
+            .filter(
+                call ->
+                    (fileApis.contains(call.getTargetOwner().getSimpleName())
+                            && !call.getName().matches(metadata))
+                        || call.getTarget().getFullName().contains("FileChannel.open"))
+            .map(call -> call.getOriginOwner().getSimpleName() + "." + call.getOrigin().getName())
+            .filter(name -> !name.startsWith("OwnerFiles."))
+            .collect(Collectors.toSet());
+
+    assertEquals(
+        Set.of(
+            "ClusterProcesses.named",
+            "Entry.read",
+            "ServerPackage.isDpkgWorking",
+            "DiskLayout.findMountInTheWay",
+            "PostgresqlSetup.disableAutomaticStarts"),
+        users);
+  }
+
   @Test
   void durationArithmeticAvoidsBigDecimal() {
     ArchitectureRules.noSlowDurationArithmetic().check(product);

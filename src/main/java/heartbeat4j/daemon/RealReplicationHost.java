@@ -8,6 +8,7 @@ import heartbeat4j.daemon.replication.ReplicationManager;
 import heartbeat4j.daemon.runtime.DaemonContext;
 import heartbeat4j.linux.database.DatabaseDriver;
 import heartbeat4j.linux.database.DatabaseDrivers;
+import heartbeat4j.linux.database.PostgresqlSetup;
 import heartbeat4j.linux.link.Device;
 import heartbeat4j.linux.log.Log;
 import heartbeat4j.protocol.model.CheckName;
@@ -114,6 +115,9 @@ final class RealReplicationHost implements ReplicationHost {
 
   @Override
   public DatabaseDriver openDriver(DatabaseResource database) {
+    PostgresqlSetup.of(database.instance())
+        .describeUntestedVersion()
+        .ifPresent(it -> log(new Notice(Notice.Level.WARN, database.name() + ": " + it, "")));
     return DatabaseDrivers.open(database.driver(), database.instance());
   }
 

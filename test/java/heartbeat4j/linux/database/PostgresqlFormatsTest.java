@@ -230,6 +230,16 @@ class PostgresqlFormatsTest {
   }
 
   @Test
+  void onlyAVersionBeyondTheTestedOnesGetsAWarning() {
+    assertEquals(Optional.empty(), PostgresqlSetup.of("18/main").describeUntestedVersion());
+    assertTrue(
+        PostgresqlSetup.of("19/main")
+            .describeUntestedVersion()
+            .orElseThrow()
+            .contains("not with 19"));
+  }
+
+  @Test
   void releaseThatMaySkipTheWaitForItsReplicaIsAnObstacle() {
     for (String release : List.of("15.12 (Debian 15.12-0+deb12u2)", "16.8", "17.4")) {
       assertTrue(SetupSurvey.findOutdatedRelease("postgres (PostgreSQL) " + release).isPresent());

@@ -223,11 +223,11 @@ class PostgresqlSafetyIT {
     shell("chmod 600 " + secret);
     Files.createSymbolicLink(bob.instance.configDirectory().resolve("conf.d/link.conf"), secret);
 
-    assertThrows(IOException.class, () -> bob.setup.readConfigFile("conf.d/link.conf"));
+    assertThrows(IOException.class, bob.setup::readConfigFiles);
     bob.setup.writeConfigFile("conf.d/link.conf", "# copied\n", "rw-------");
 
     assertEquals("of root\n", Files.readString(secret));
-    assertEquals("# copied\n", bob.setup.readConfigFile("conf.d/link.conf"));
+    assertEquals("# copied\n", bob.setup.readConfigFiles().get("conf.d/link.conf").text());
   }
 
   @Test
@@ -248,6 +248,22 @@ class PostgresqlSafetyIT {
 
     bob.forgetPositions();
     bob.follow(alice);
+  }
+
+  @Test
+  void operatorsTimeoutsEndNoSessionOfTheDriver() throws IOException {
+    alice.configure(
+        "statement_timeout = 1\n"
+            + (alice.instance.version() >= 17 ? "transaction_timeout = 1\n" : ""));
+    alice.done(new Stop());
+    alice.done(new Start());
+    String address = alice.await(Activity.READY).address();
+    String local = ConnectionStrings.local(Postmaster.find(alice.cluster()).orElseThrow());
+    String slow = "SELECT 1 FROM pg_sleep(0.1)";
+
+    assertEquals(List.of(List.of("1")), PsqlSession.runOnce(alice.cluster(), local, slow, TIMEOUT));
+    assertEquals(List.of(List.of("1")), SourceServer.query(bob.cluster(), address, slow));
+    bob.copyAndFollow(alice);
   }
 
   @Test

@@ -113,6 +113,15 @@ class ReplicaInitTest {
   }
 
   @Test
+  void untestedVersionGetsAWarning() {
+    PostgresqlName newer = new PostgresqlName(19, "main");
+
+    cluster.run("alice", it -> new ReplicaInit(it, newer, Optional.empty(), true).run());
+
+    assertPrinted("warning: replication has been tested with PostgreSQL 15 to 18, but not with 19");
+  }
+
+  @Test
   void dryRunWarnsOfUserDataAndChangesNothing() {
     bob.postgresql.hasUserData = true;
 

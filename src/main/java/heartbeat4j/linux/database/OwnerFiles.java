@@ -184,9 +184,14 @@ record OwnerFiles(FileUser user, Places rootPlaces) {
 
   /** The mode is set regardless of the umask. */
   private Path giveToOwner(Path path, String mode) throws IOException {
-    Files.setPosixFilePermissions(path, PosixFilePermissions.fromString(mode));
-    Files.setAttribute(path, "unix:gid", user.groupId(), NOFOLLOW_LINKS);
-    return Files.setAttribute(path, "unix:uid", user.userId(), NOFOLLOW_LINKS);
+    try {
+      Files.setPosixFilePermissions(path, PosixFilePermissions.fromString(mode));
+      Files.setAttribute(path, "unix:gid", user.groupId(), NOFOLLOW_LINKS);
+      return Files.setAttribute(path, "unix:uid", user.userId(), NOFOLLOW_LINKS);
+    } catch (AccessDeniedException _) {
+      // The owner can write to this directory, so root must not repeat the step.
+      throw new FileSystemException(path.toString(), null, "replaced during its creation");
+    }
   }
 
   /** Renames an entry within its directory, and replaces a file or an empty directory. */

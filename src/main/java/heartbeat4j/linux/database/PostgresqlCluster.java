@@ -235,6 +235,7 @@ record PostgresqlCluster(
    * Lets the server's program read the configuration, as it does at a start, and print one value.
    */
   HelperProcess.Result showSetting(String name) throws IOException {
+    config.requireComplete();
     return program(
             "postgres",
             "-C",

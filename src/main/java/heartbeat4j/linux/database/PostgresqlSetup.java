@@ -6,13 +6,19 @@ import heartbeat4j.linux.DurableFile;
 import heartbeat4j.linux.HelperProcess;
 import heartbeat4j.protocol.replication.model.DatabaseState;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Prepares this host's PostgreSQL cluster for replication; it needs root. Every step may be
@@ -21,6 +27,8 @@ import java.util.Optional;
  */
 public final class PostgresqlSetup {
   public static final int VERSION_MIN = 15;
+
+  private static final int VERSION_TESTED_MAX = 18;
 
   /** The role with which the nodes connect to each other. */
   public static final String ROLE = ConnectionStrings.ROLE;
@@ -32,6 +40,12 @@ public final class PostgresqlSetup {
 
   /** The start of the primary fails if its crash recovery takes longer. */
   private static final Duration RECOVERY_MAX = Duration.ofMinutes(10);
+
+  /** Reading more of the operator's files fails. */
+  private static final int CONFIG_BYTES_MAX = 4 << 20;
+
+  /** PostgreSQL numbers the objects that initdb creates below this. */
+  private static final long USER_OID_MIN = 16384;
 
   /** The line of the password file without the password. */
   private static final String PASSWORD_PREFIX = "*:*:*:" + ConnectionStrings.ROLE + ":";
@@ -103,6 +117,9 @@ public final class PostgresqlSetup {
     }
   }
 
+  /** The text has one character for each byte, and the mode is such as {@code rw-r--r--}. */
+  public record ConfigFile(String text, String mode) {}
+
   PostgresqlSetup(PostgresqlInstance instance) {
     this.instance = instance;
   }
@@ -124,6 +141,14 @@ public final class PostgresqlSetup {
     return DataCopy.neededBytes(dataBytes);
   }
 
+  /** A warning for a major version that is newer than all that have been tested. */
+  public Optional<String> describeUntestedVersion() {
+    return Optional.of(
+            "replication has been tested with PostgreSQL %d to %d, but not with %d; try a switchover and a failover before you rely on it"
+                .formatted(VERSION_MIN, VERSION_TESTED_MAX, instance.version()))
+        .filter(_ -> instance.version() > VERSION_TESTED_MAX);
+  }
+
   /** Changes nothing. */
   public Facts facts() throws IOException {
     Optional<PostgresqlCluster> cluster = PostgresqlCluster.load(instance);
@@ -141,13 +166,54 @@ public final class PostgresqlSetup {
   }
 
   /**
-   * Returns a file of the configuration directory, with one character for each byte. It is read as
-   * the server's user, who could otherwise link it to a secret of root.
+   * Whether the data has more than initdb creates; true if that is unknown. It needs no server,
+   * because each database and table is a file that is named after its number.
    */
-  public String readConfigFile(String name) throws IOException {
-    List<String> command = List.of("cat", instance.configDirectory().resolve(name).toString());
-    return ProgramErrors.outputOf(
-        "cat", PostgresqlCluster.require(instance).asOwner(command).run(TIMEOUT));
+  public boolean hasUserData() {
+    try {
+      PostgresqlCluster cluster = PostgresqlCluster.require(instance);
+      for (Path database : cluster.files().list(cluster.dataDirectory().resolve("base"))) {
+        if (isUserObject(database)
+            || cluster.files().list(database).stream().anyMatch(PostgresqlSetup::isUserObject)) {
+          return true;
+        }
+      }
+      return false;
+    } catch (IOException _) {
+      return true;
+    }
+  }
+
+  private static boolean isUserObject(Path file) {
+    String name = String.valueOf(file.getFileName());
+    return name.matches("\\d{1,10}") && Long.parseLong(name) >= USER_OID_MIN;
+  }
+
+  /** The operator's files in the configuration directory, by their relative names. */
+  public Map<String, ConfigFile> readConfigFiles() throws IOException {
+    OwnerFiles files = PostgresqlCluster.require(instance).files();
+    Path directory = instance.configDirectory();
+    List<Path> paths = new ArrayList<>(files.list(directory.resolve("conf.d")));
+    paths.removeIf(
+        it -> !String.valueOf(it.getFileName()).matches("(?!zz-heartbeat)[^.].*\\.conf"));
+    Stream.of("postgresql.conf", "pg_hba.conf", "pg_ident.conf")
+        .map(directory::resolve)
+        .forEach(paths::add);
+    Map<String, ConfigFile> found = new TreeMap<>();
+    long bytes = 0;
+    for (Path path : paths) {
+      Optional<String> text = files.read(path);
+      if (text.isPresent()) {
+        String mode = PosixFilePermissions.toString(Files.getPosixFilePermissions(path));
+        found.put(directory.relativize(path).toString(), new ConfigFile(text.get(), mode));
+        bytes += text.get().length();
+      }
+      if (bytes > CONFIG_BYTES_MAX) {
+        throw new IOException(
+            "with %s, the configuration exceeds %d MiB".formatted(path, CONFIG_BYTES_MAX >> 20));
+      }
+    }
+    return found;
   }
 
   /** Replaces such a file, or a symbolic link in its place, and gives it to the server's user. */
@@ -168,6 +234,7 @@ public final class PostgresqlSetup {
       throw new IOException("the password must be printable ASCII without a colon or backslash");
     }
     PostgresqlCluster cluster = PostgresqlCluster.require(instance);
+    cluster.config().requireComplete();
     Path rulesFile =
         cluster
             .config()

@@ -157,7 +157,8 @@ final class ReadinessChecks {
                 new UnmetCondition(
                     UnmetCondition.Kind.COPY_IMPOSSIBLE, it, DiskLayout.SUPPORTED_LAYOUT))
         .ifPresent(unmet::add);
-    if (inputs.server.isEmpty()) {
+    // The server would hang on an include such as a FIFO, which trySettings has reported.
+    if (inputs.server.isEmpty() || !cluster.config().defects().isEmpty()) {
       return ServerReadiness.of(unmet);
     }
     SessionCheck.Findings findings = new SessionCheck(cluster, inputs.server.get(), members).run();

@@ -21,7 +21,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,13 +29,9 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /** Prepares and copies this host's PostgreSQL clusters. */
 public final class LocalNodePostgresql implements NodePostgresql, Closeable {
-  /** PostgreSQL numbers the objects that initdb creates below this. */
-  private static final long USER_OID_MIN = 16384;
-
   private final RuntimePaths paths;
   private final HaCommands commands;
   private final Map<String, DatabaseDriver> drivers = new HashMap<>();
@@ -66,7 +61,7 @@ public final class LocalNodePostgresql implements NodePostgresql, Closeable {
     return new Server(
         facts,
         System.getProperty("os.arch"),
-        facts.data() != DatabaseState.Data.NONE && hasUserData(facts.dataDirectory()),
+        facts.data() != DatabaseState.Data.NONE && perform(database, PostgresqlSetup::hasUserData),
         clusterOf(database).host(),
         facts.configured() ? readSettings(database) : Map.of(),
         upstream);
@@ -82,10 +77,6 @@ public final class LocalNodePostgresql implements NodePostgresql, Closeable {
 
   private static String instanceOf(String database) {
     return Resource.parse(database).arguments().getLast();
-  }
-
-  private static Path configDirectory(String database) {
-    return Path.of("/etc/postgresql", instanceOf(database));
   }
 
   private DatabaseState stateOf(String database) {
@@ -127,35 +118,10 @@ public final class LocalNodePostgresql implements NodePostgresql, Closeable {
                     it instanceof MediumConfig.Ucast6 || it instanceof MediumConfig.Mcast6));
   }
 
-  /** The files work without a server: each database and table is named after its number. */
-  private static boolean hasUserData(String dataDirectory) {
-    return childrenOf(new File(dataDirectory, "base"))
-        .flatMap(it -> Stream.concat(Stream.of(it), childrenOf(it)))
-        .map(File::getName)
-        .anyMatch(it -> it.matches("\\d{1,10}") && Long.parseLong(it) >= USER_OID_MIN);
-  }
-
-  private static Stream<File> childrenOf(File directory) {
-    return Stream.ofNullable(directory.listFiles()).flatMap(Stream::of);
-  }
-
   private static Map<String, NodeFile> readSettings(String database) {
-    Path directory = configDirectory(database);
-    List<String> names =
-        new ArrayList<>(List.of("postgresql.conf", "pg_hba.conf", "pg_ident.conf"));
-    childrenOf(directory.resolve("conf.d").toFile())
-        .map(File::getName)
-        .filter(it -> it.matches("[^.].*\\.conf") && !it.startsWith("zz-heartbeat"))
-        .forEach(it -> names.add("conf.d/" + it));
-    FileStore store = new FileStore(directory);
     Map<String, NodeFile> files = new TreeMap<>();
-    for (String name : names) {
-      NodeFile file = store.read(name);
-      if (file.exists() && !file.text().equals(perform(database, it -> it.readConfigFile(name)))) {
-        throw new NodeException(directory.resolve(name) + " is being changed, or exceeds 1 MB");
-      }
-      files.put(name, file);
-    }
+    perform(database, PostgresqlSetup::readConfigFiles)
+        .forEach((name, file) -> files.put(name, NodeFile.of(file.text(), file.mode())));
     return files;
   }
 

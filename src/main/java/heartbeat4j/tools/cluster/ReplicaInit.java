@@ -25,6 +25,9 @@ record ReplicaInit(
           "replication needs PostgreSQL %d or newer; upgrade the database with pg_upgradecluster"
               .formatted(PostgresqlSetup.VERSION_MIN));
     }
+    PostgresqlSetup.of(database.instance())
+        .describeUntestedVersion()
+        .ifPresent(it -> coordinator.print("warning: " + it));
     List<String> members = coordinator.members();
     List<ClusterNode> nodes = coordinator.lockAll(members);
     nodes.forEach(it -> requireReady(it, members));
