@@ -12,6 +12,7 @@ import heartbeat4j.live.lab.LabHost;
 import heartbeat4j.live.replication.DatabaseLab.Carol;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.ResourceLock;
@@ -156,5 +157,26 @@ class StaleDataIT extends SharedDatabaseLab {
     cluster.await(
         "the usual amount is kept",
         () -> localSql(successor, "show wal_keep_size").strip().equals("1GB"));
+  }
+
+  @Test
+  @Order(6)
+  void replicaIsGivenUpForACommitThatDoesNotWaitEvenWithAloneNo() {
+    LabHost primary = primary();
+    LabHost replica = replica();
+    setOptions("alone=no");
+    localSql(primary, "alter role postgres set synchronous_commit = local");
+    localSql(primary, "select pg_reload_conf()");
+    awaitOutput(cluster.carol, "ha status", "synchronous_commit is local for role postgres");
+    awaitOutput(primary, "ha replica", "all but the newest commits are on");
+
+    replica.powerCut();
+    awaitOutput(primary, "ha status", "wait for a replica");
+    assertEquals(Optional.of(replica.name()), rolesOn(primary).orElseThrow().replica());
+    localSql(primary, "alter role postgres reset synchronous_commit");
+
+    awaitOutput(primary, "ha replica", "only " + primary.name() + " has the commits");
+    cluster.powerOn(replica);
+    setOptions("alone=yes");
   }
 }
