@@ -19,6 +19,7 @@ import heartbeat4j.protocol.replication.model.ReplicationView;
 import heartbeat4j.protocol.replication.model.StoredCopy;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -125,6 +126,10 @@ public final class SimulatedMember {
       avoidedMembers = members;
       step(members);
     }
+  }
+
+  void setCommonReplica(Optional<NodeName> node) {
+    step(new ReplicationEvent.CommonReplicaChanged(node));
   }
 
   public void receive(NodeName sender, ReplicationMessage message) {

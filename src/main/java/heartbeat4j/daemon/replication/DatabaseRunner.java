@@ -57,6 +57,7 @@ final class DatabaseRunner {
   /** What the rules have been told. */
   private List<NodeName> deadMembers = List.of();
 
+  private Optional<NodeName> commonReplica = Optional.empty();
   private ReplicationEvent.AvoidedMembersChanged avoidedMembers =
       ReplicationEvent.AvoidedMembersChanged.NONE;
 
@@ -148,6 +149,13 @@ final class DatabaseRunner {
     if (isLoaded() && !members.equals(avoidedMembers)) {
       avoidedMembers = members;
       step(members);
+    }
+  }
+
+  void setCommonReplica(Optional<NodeName> node) {
+    if (isLoaded() && !node.equals(commonReplica)) {
+      commonReplica = node;
+      step(new ReplicationEvent.CommonReplicaChanged(node));
     }
   }
 

@@ -14,6 +14,7 @@ import heartbeat4j.protocol.model.resource.JobId;
 import heartbeat4j.protocol.model.resource.ScriptResult;
 import heartbeat4j.protocol.model.resource.Verb;
 import heartbeat4j.protocol.model.step.Action;
+import heartbeat4j.protocol.replication.CommonReplica;
 import heartbeat4j.protocol.replication.model.ReplicationRequest;
 import heartbeat4j.protocol.replication.model.ReplicationView;
 import heartbeat4j.protocol.replication.wire.ReplicationCodec;
@@ -122,6 +123,7 @@ public final class ReplicationManager implements AutoCloseable {
               || !core.isEnabledAndManaged(runner.database().group(), runner.resource()));
       runner.setDeadMembers(core.deadPeers());
       runner.setAvoidedMembers(core.standbyNodes(), core.unhealthyPeers(runner.database().group()));
+      runner.setCommonReplica(findCommonReplica(runner.database().group(), core));
       if (rejoined) {
         runner.reportEligibility();
       }
@@ -133,6 +135,17 @@ public final class ReplicationManager implements AutoCloseable {
         startRunner(runner.database());
       }
     }
+  }
+
+  private Optional<NodeName> findCommonReplica(GroupName group, CoreState core) {
+    List<DatabaseRunner> databases =
+        runners.values().stream()
+            .filter(it -> it.database().group().equals(group) && isListed(it))
+            .toList();
+    return databases.size() < 2
+        ? Optional.empty()
+        : CommonReplica.choose(
+            databases.stream().map(DatabaseRunner::view).toList(), core.standbyNodes());
   }
 
   private boolean isListed(DatabaseRunner runner) {

@@ -26,6 +26,7 @@ final class PeerReports {
   private List<NodeName> deadMembers = List.of();
   private ReplicationEvent.AvoidedMembersChanged avoided =
       ReplicationEvent.AvoidedMembersChanged.NONE;
+  private Optional<NodeName> commonReplica = Optional.empty();
   private long floorLineage;
   private LogPosition floor = LogPosition.NONE;
 
@@ -40,6 +41,14 @@ final class PeerReports {
 
   void setAvoidedMembers(ReplicationEvent.AvoidedMembersChanged members) {
     avoided = members;
+  }
+
+  void setCommonReplica(Optional<NodeName> node) {
+    commonReplica = node;
+  }
+
+  boolean isCommonReplica(NodeName member) {
+    return commonReplica.equals(Optional.of(member));
   }
 
   boolean isInStandby(NodeName member) {

@@ -168,6 +168,9 @@ final class PrimarySupervisor {
         .isPresent()) {
       return Optional.of("it is not ready to take over, and %s is".formatted(other.get()));
     }
+    if (other.filter(it -> peers.isCommonReplica(it) && isReady(it)).isPresent()) {
+      return Optional.of("%s suits all databases of the group".formatted(other.get()));
+    }
     return other
         .filter(it -> commits.isDisconnected() || (peers.isReporting(it) && peers.isOffline(node)))
         .map(it -> "it is not available, and %s is streaming".formatted(it));
@@ -234,6 +237,7 @@ final class PrimarySupervisor {
         .min(
             Comparator.comparing((NodeName it) -> !context.peers().isReporting(it))
                 .thenComparing(it -> !isReady(it))
+                .thenComparing(it -> !context.peers().isCommonReplica(it))
                 .thenComparing(order::indexOf));
   }
 

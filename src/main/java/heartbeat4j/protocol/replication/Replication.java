@@ -114,6 +114,8 @@ public final class Replication {
           context.peers().setDeadMembers(members);
       case ReplicationEvent.AvoidedMembersChanged members ->
           context.peers().setAvoidedMembers(members);
+      case ReplicationEvent.CommonReplicaChanged(Optional<NodeName> node) ->
+          context.peers().setCommonReplica(node);
       case ReplicationEvent.MessageArrived(NodeName sender, ReplicationMessage message) ->
           onMessage(now, sender, message);
       case ReplicationEvent.StoreFinished(boolean durable) ->

@@ -2,6 +2,7 @@ package heartbeat4j.protocol.replication.model;
 
 import heartbeat4j.protocol.model.NodeName;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -33,6 +34,11 @@ public sealed interface ReplicationEvent {
     public static final AvoidedMembersChanged NONE =
         new AvoidedMembersChanged(new TreeSet<>(), List.of());
   }
+
+  /**
+   * The node that should be the synchronous replica for the sake of the group's other databases.
+   */
+  record CommonReplicaChanged(Optional<NodeName> node) implements ReplicationEvent {}
 
   record MessageArrived(NodeName sender, ReplicationMessage message) implements ReplicationEvent {}
 
