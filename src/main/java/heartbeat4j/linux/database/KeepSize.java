@@ -40,7 +40,8 @@ record KeepSize(PostgresqlCluster cluster) {
     long bound = boundFor(free() + used());
     long size = Math.min(wanted, bound - bound % Math.max(1, Long.highestOneBit(bound) / 8));
     long present = configured();
-    return present < size && size <= present + present / 8 && size < wanted ? present : size;
+    boolean slightRise = present < size && size <= present + present / 8 && size < wanted;
+    return slightRise ? present : size;
   }
 
   /**
