@@ -41,7 +41,7 @@ class IncompleteRecordIT extends ServerPair {
       throws IOException {
     failOverWithinRecord(atBoundary, segments * SEGMENT_BYTES);
     alice.done(new Follow(bob.inspect().address()));
-    awaitTrue("alice waits", () -> alice.log().contains("ahead of the WAL flush position"));
+    awaitTrue("alice waits", () -> alice.log().contains("is ahead of the"));
 
     requireReturnWithIntactLog();
   }

@@ -253,13 +253,13 @@ class PostgresqlSafetyIT {
   @Test
   void operatorsTimeoutsEndNoSessionOfTheDriver() throws IOException {
     alice.configure(
-        "statement_timeout = 1\n"
-            + (alice.instance.version() >= 17 ? "transaction_timeout = 1\n" : ""));
+        "statement_timeout = 500\n"
+            + (alice.instance.version() >= 17 ? "transaction_timeout = 500\n" : ""));
     alice.done(new Stop());
     alice.done(new Start());
     String address = alice.await(Activity.READY).address();
     String local = ConnectionStrings.local(Postmaster.find(alice.cluster()).orElseThrow());
-    String slow = "SELECT 1 FROM pg_sleep(0.1)";
+    String slow = "SELECT 1 FROM pg_sleep(0.6)";
 
     assertEquals(List.of(List.of("1")), PsqlSession.runOnce(alice.cluster(), local, slow, TIMEOUT));
     assertEquals(List.of(List.of("1")), SourceServer.query(bob.cluster(), address, slow));

@@ -536,7 +536,8 @@ public final class SimulatedServer {
         known ? secured.position() : LogPosition.NONE,
         address(),
         replica ? directory.upstream : "",
-        ready && receiver.isPresent(),
+        // Newer releases of PostgreSQL keep a receiver connected that is ahead of its primary.
+        ready && (receiver.isPresent() || awaitsRestOfRecord),
         ready && !replica ? Optional.of(inspectPrimary()) : Optional.empty(),
         host.report(isRunning(), stalled),
         isRunning() ? Math.min(database.now(), recoveryEndsAt) : 0,

@@ -108,7 +108,10 @@ final class ReplicaKeeper {
         && state.readiness().permitsRestart()
         && context.peers().runsAsPrimary(record.primary())) {
       restart(now, "its program has been replaced");
-    } else if (state.streaming() && state.upstream().equals(address)) {
+    } else if (state.streaming()
+        && state.upstream().equals(address)
+        && state.secured().timeline() >= record.position().timeline()) {
+      // On an earlier timeline, it may wait for the rest of a record; a comparison ends that.
       reset();
       trustOnceCaughtUp(now, observed);
     } else if (context.isDue(now, resumeAt)) {
