@@ -63,6 +63,24 @@ class RestoredDirectoryIT extends ServerPair {
   }
 
   @Test
+  void replacedReplicaWithARecoveryTargetIsNeitherFollowedNorReplayed() throws IOException {
+    bob.copyAndFollow(alice);
+    bob.done(new DriverOperation.Stop());
+
+    Files.delete(bob.data.resolve("pgsql_tmp.heartbeat"));
+    Files.writeString(
+        bob.data.resolve("postgresql.auto.conf"),
+        "recovery_target_name = 'good'\nrecovery_target_action = shutdown\n");
+
+    DatabaseState state = bob.inspect();
+    assertEquals(Data.RESTORING, state.data());
+    assertContains("recovery_target_action to promote", state.readiness().toString());
+    String address = alice.inspect().address();
+    assertContains("being restored", bob.failure(new DriverOperation.Follow(address)));
+    assertContains("being restored", bob.failure(new DriverOperation.BeginTimeline(0)));
+  }
+
+  @Test
   void replicaThatIsPromotedByHandIsNotRewound() throws IOException {
     bob.copyAndFollow(alice);
     bob.promote();
@@ -107,6 +125,20 @@ class RestoredDirectoryIT extends ServerPair {
     assertEquals(3, state.logEnd().timeline());
     start(bob);
     assertEquals("1", bob.sql("SELECT count(*) FROM rows"));
+  }
+
+  @Test
+  void signalOfAnInterruptedNewTimelineIsNoRestore() throws IOException {
+    Path kept = alice.data.resolve("kept.signal");
+    alice.configure("restore_command = 'cp recovery.signal kept.signal; exit 200'\n");
+    alice.failure(new DriverOperation.BeginTimeline(0));
+
+    Files.move(kept, alice.data.resolve("recovery.signal"));
+    alice.configure("restore_command = ''\n");
+
+    assertTrue(alice.inspect().data().isUsable());
+    start(alice);
+    assertFalse(Files.exists(alice.data.resolve("recovery.signal")));
   }
 
   private static void start(PostgresqlNode node) throws IOException {

@@ -6,8 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.replication.model.DatabaseState.Data;
 import heartbeat4j.protocol.replication.model.ReplicationRequest;
 import heartbeat4j.sim.checks.Exemptions;
+import heartbeat4j.sim.database.DatabaseRestores.Tool;
 import heartbeat4j.sim.database.RulesCluster.Host;
 import heartbeat4j.sim.database.RulesCluster.Layout;
 import heartbeat4j.sim.world.World;
@@ -60,7 +62,65 @@ class MaintenanceOfThePrimaryTest {
   }
 
   @Test
+  void replicaStaysDisconnectedWithoutThePrimarysDaemon() {
+    cluster.host(primary.name()).crashDaemon();
+    database.runFor(10 * SECOND);
+
+    primary.startByHand();
+    database.runFor(10 * SECOND);
+
+    assertFalse(replica.inspect().streaming());
+  }
+
+  @Test
+  void outdatedSnapshotStaysRefusedAfterItsLogHasPassedTheFloor() {
+    WalRecord newest = primary.directory().flushed;
+    DataDirectory snapshot = primary.directory().copy();
+    snapshot.flushed = newest.upTo(0);
+    primary.replaceDirectory(snapshot);
+    database.runFor(3 * SECOND);
+
+    snapshot.written = snapshot.flushed.append(newest.end());
+    snapshot.flushed = snapshot.written;
+    database.runFor(3 * SECOND);
+
+    assertFalse(cluster.host(primary.name()).isEligible());
+  }
+
+  @Test
+  void restoreOnTheReplicaIsNotAcceptedWhileThePrimaryRuns() {
+    primary.startByHand();
+    WalRecord earlier = primary.directory().flushed.upTo(0);
+    DatabaseRestores.recover(
+        DatabaseRestores.restore(database, replica, earlier, Tool.OMITS_TOKEN), 0);
+    database.runFor(10 * SECOND);
+    long lineage = database.record().lineage().number();
+
+    DatabaseChaos.acceptLoss(database, replica.name());
+    database.runFor(10 * SECOND);
+
+    assertEquals(lineage, database.record().lineage().number());
+  }
+
+  @Test
+  void restoredReplicaOnALaterTimelineDoesNotMakeThePrimaryOutdated() {
+    WalRecord earlier = primary.directory().flushed.upTo(0);
+    DataDirectory restored = DatabaseRestores.restore(database, replica, earlier, Tool.OMITS_TOKEN);
+    DatabaseRestores.recover(restored, 0);
+    restored.data = Data.REPLICA;
+
+    database.runFor(10 * SECOND);
+
+    assertTrue(cluster.host(primary.name()).isEligible());
+  }
+
+  @Test
   void replicaFollowsThePrimaryOnceItIsStartedByHand() {
+    Host restarted = cluster.host(replica.name());
+    restarted.crashDaemon();
+    restarted.start();
+    database.runFor(3 * SECOND);
+
     primary.startByHand();
     database.runFor(10 * SECOND);
 

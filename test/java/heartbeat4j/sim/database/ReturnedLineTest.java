@@ -1,6 +1,7 @@
 package heartbeat4j.sim.database;
 
 import static heartbeat4j.sim.world.Time.SECOND;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,6 +14,7 @@ import heartbeat4j.sim.world.World;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -59,6 +61,24 @@ class ReturnedLineTest {
     request(bob, new ReplicationRequest.Copy());
 
     assertTrue(alice.isEligible() && bob.isEligible());
+  }
+
+  @Test
+  void serverThatHasRunAloneWhileOnlyItsOwnLineWasGoneIsNotRewound() {
+    cluster.hosts().forEach(Host::start);
+    request(alice, new ReplicationRequest.Start());
+    request(alice, new ReplicationRequest.Stop());
+    alice.crashDaemon();
+    database.file(alice.name).retire();
+    request(bob, new ReplicationRequest.Start());
+    database.server(alice.name).startByHand();
+    database.runFor(10 * SECOND);
+
+    alice.start();
+    database.runFor(30 * SECOND);
+
+    assertEquals(0, database.ledger().rewinds());
+    assertTrue(database.server(alice.name).directory().replaced);
   }
 
   private void request(Host host, ReplicationRequest request) {

@@ -3,6 +3,7 @@ package heartbeat4j.sim.database;
 import static heartbeat4j.sim.world.Time.MILLISECOND;
 import static heartbeat4j.sim.world.Time.SECOND;
 
+import heartbeat4j.protocol.replication.model.DatabaseState;
 import heartbeat4j.protocol.replication.model.DatabaseState.Data;
 import heartbeat4j.protocol.replication.model.DriverOperation;
 import heartbeat4j.protocol.replication.model.DriverOperation.Outcome;
@@ -144,7 +145,7 @@ final class SimulatedDriver {
   }
 
   private Outcome detach() {
-    server.directory().upstream = "";
+    server.directory().upstream = DatabaseState.DETACHED;
     server.reload();
     return Outcome.DONE;
   }

@@ -69,7 +69,7 @@ final class DataCopy {
     String formerLog =
         DiskLayout.logOf(cluster.dataDirectory()).map(it -> ", and its log in " + it).orElse("");
     Optional<Path> former = swap();
-    new DataIdentity(cluster).trust();
+    new DataIdentity(cluster).setTrusted(true);
     cluster.removeRewindMarker();
     new ManagedSettings(cluster).follow(source.address(), self);
     new ReplicaTimeline(cluster.reloaded()).clear();

@@ -10,19 +10,26 @@ import java.util.regex.Pattern;
 /**
  * Recognises a data directory that somebody has restored or replaced, by a token in that directory
  * and a copy of it in the configuration directory. Backup tools skip the token because of its name.
- * Its counter rises with each start, so a copy of the stopped directory becomes outdated, whereas a
- * directory that is merely moved to another disk does not.
+ * Its counter rises when the server starts or is stopped, so other copies of the directory become
+ * outdated, whereas a directory that is merely moved to another disk does not.
  */
 record DataIdentity(PostgresqlCluster cluster) {
   private static final String EXPLANATION =
       "# heartbeat recognises a restored data directory by this file. Do not delete it.\n";
   private static final Pattern TOKEN = Pattern.compile("(?m)^([0-9a-f-]{36}) ([0-9]{1,18})$");
 
+  /** Both an inspection and an operation can write the files. */
+  private static final Object WRITING = new Object();
+
   private record Token(String node, long counter) {}
 
   /** False until the cluster has trusted a directory on this node, as after an upgrade. */
   boolean isKnown() throws IOException {
     return read(expectedFile()).isPresent();
+  }
+
+  boolean lacksTokenFile() throws IOException {
+    return !PathStamp.exists(tokenFile());
   }
 
   /** The token is written before its copy, so it is read afterwards, and may be ahead. */
@@ -35,27 +42,26 @@ record DataIdentity(PostgresqlCluster cluster) {
             .isEmpty();
   }
 
-  /** Makes the present directory the cluster's, and all earlier copies of it outdated. */
-  void trust() throws IOException {
-    Token last = read(expectedFile()).orElseGet(() -> new Token(UUID.randomUUID().toString(), 0));
-    String text = EXPLANATION + last.node + " " + (last.counter + 1) + "\n";
-    cluster.write(tokenFile(), text, PostgresqlCluster.PRIVATE_MODE);
-    cluster.write(expectedFile(), text, PostgresqlCluster.PUBLIC_MODE);
-  }
-
-  /** As {@link #trust}, where a full disk must not cause a failure. */
-  void tryTrusting() {
-    try {
-      trust();
-    } catch (IOException _) {
-      // The positions in the log still reveal most restores, and the next start tries again.
+  /** Trusting the present directory makes all earlier copies of it outdated. */
+  void setTrusted(boolean trusted) throws IOException {
+    synchronized (WRITING) {
+      Token last = read(expectedFile()).orElseGet(() -> new Token(UUID.randomUUID().toString(), 0));
+      String text = EXPLANATION + (trusted ? last.node + " " + (last.counter + 1) + "\n" : "");
+      cluster.write(tokenFile(), text, PostgresqlCluster.PRIVATE_MODE);
+      if (trusted) {
+        cluster.write(expectedFile(), text, PostgresqlCluster.PUBLIC_MODE);
+      }
     }
   }
 
-  /** For a directory whose log shows that it is not the cluster's. */
-  void distrust() throws IOException {
-    if (!isReplaced()) {
-      cluster.write(tokenFile(), EXPLANATION, PostgresqlCluster.PRIVATE_MODE);
+  /** Trusts a usable directory, unless it is replaced and its token has not merely been deleted. */
+  void renew(boolean tokenDeleted) {
+    try {
+      if (cluster.data().isUsable() && (tokenDeleted || !isReplaced())) {
+        setTrusted(true);
+      }
+    } catch (IOException _) {
+      // A full disk must prevent no start or stop. The log still reveals most restores.
     }
   }
 

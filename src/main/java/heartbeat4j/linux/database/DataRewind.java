@@ -218,7 +218,7 @@ final class DataRewind {
     if (first.find() && !PathStamp.exists(cluster.walDirectory().resolve(first.group(1)))) {
       return new Outcome.NeedsCopy("the rewound data needs the removed segment " + first.group(1));
     }
-    new DataIdentity(cluster).trust();
+    new DataIdentity(cluster).setTrusted(true);
     cluster.removeRewindMarker();
     return Outcome.DONE;
   }

@@ -148,7 +148,7 @@ final class ManagedSettings {
   }
 
   /** A target that has been set since {@link #follow}. */
-  private Optional<String> findRecoveryTarget() {
+  Optional<String> findRecoveryTarget() {
     return RECOVERY_TARGETS.stream()
         .flatMap(name -> cluster.config().find(name).stream())
         .filter(it -> !it.value().isEmpty())

@@ -173,13 +173,24 @@ record PostgresqlCluster(
     if (PathStamp.exists(rewindMarker())) {
       return Data.DAMAGED;
     }
-    if (PathStamp.exists(standbySignal())) {
-      return Data.REPLICA;
+    if (PathStamp.exists(recoverySignal()) && new NewTimeline(this).isUnfinished()) {
+      return isInRecovery() ? Data.REPLICA : Data.PRIMARY;
     }
-    Data role = isInRecovery() ? Data.REPLICA : Data.PRIMARY;
+    if (PathStamp.exists(standbySignal())) {
+      return roleInRecovery();
+    }
+    Data role = isInRecovery() ? roleInRecovery() : Data.PRIMARY;
     boolean restoring = PathStamp.exists(recoverySignal()) || PathStamp.exists(backupLabel());
     Data data = restoring ? Data.RESTORING : role;
     return PathStamp.exists(rewindMarker()) ? Data.DAMAGED : data;
+  }
+
+  /** As a replica, a backup with a recovery target would be replayed beyond that target. */
+  private Data roleInRecovery() throws IOException {
+    boolean restoring =
+        new ManagedSettings(this).findRecoveryTarget().isPresent()
+            && new DataIdentity(this).isReplaced();
+    return restoring ? Data.RESTORING : Data.REPLICA;
   }
 
   /**

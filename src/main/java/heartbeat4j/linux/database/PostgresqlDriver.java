@@ -112,8 +112,12 @@ final class PostgresqlDriver implements DatabaseDriver {
       }
       case DriverOperation.PreparePromotion prepare ->
           promotionOf(cluster).prepare(prepare.requirement(), monitor);
-      case DriverOperation.Start _ -> start(cluster);
-      case DriverOperation.Stop _ -> control.stop(cluster);
+      case DriverOperation.Start _ -> control.start(cluster);
+      case DriverOperation.Stop _ -> {
+        // Before the shutdown, this delays no client.
+        new DataIdentity(cluster).renew(/* tokenDeleted= */ false);
+        control.stop(cluster);
+      }
       case DriverOperation.Promote _ -> promote(cluster);
       case DriverOperation.Checkpoint _ -> control.checkpoint(cluster, CHECKPOINT_MAX);
       case DriverOperation.Follow follow -> follow(cluster, follow.address(), self);
@@ -121,13 +125,7 @@ final class PostgresqlDriver implements DatabaseDriver {
         new ManagedSettings(cluster).detach();
         control.reload(cluster);
       }
-      case DriverOperation.Trust(boolean trusted) -> {
-        if (trusted) {
-          new DataIdentity(cluster).trust();
-        } else {
-          new DataIdentity(cluster).distrust();
-        }
-      }
+      case DriverOperation.Trust(boolean trusted) -> new DataIdentity(cluster).setTrusted(trusted);
       case DriverOperation.BeginTimeline begin -> beginTimeline(cluster, begin.lastTimeline());
       case DriverOperation.Compare compare -> {
         return new DataRewind(cluster, control).compare(compare.source());
@@ -177,14 +175,6 @@ final class PostgresqlDriver implements DatabaseDriver {
       control.stop(cluster);
     }
     control.reload(cluster);
-    start(cluster);
-  }
-
-  private void start(PostgresqlCluster cluster) throws IOException {
-    DataIdentity identity = new DataIdentity(cluster);
-    if (control.find(cluster).isEmpty() && identity.isKnown() && !identity.isReplaced()) {
-      identity.tryTrusting();
-    }
     control.start(cluster);
   }
 
@@ -192,9 +182,7 @@ final class PostgresqlDriver implements DatabaseDriver {
     control.stop(cluster);
     control.removeLeftovers(cluster);
     new NewTimeline(cluster).begin(lastTimeline);
-    if (new DataIdentity(cluster).isReplaced()) {
-      new DataIdentity(cluster).trust();
-    }
+    new DataIdentity(cluster).setTrusted(true);
   }
 
   private boolean needsRestart(PostgresqlCluster cluster) throws IOException {

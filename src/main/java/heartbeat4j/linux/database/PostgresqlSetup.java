@@ -287,7 +287,7 @@ public final class PostgresqlSetup {
     KeepSize keepSize = new KeepSize(cluster);
     keepSize.store(keepSize.fit(KeepSize.RAISED));
     control.reload(cluster);
-    new DataIdentity(cluster).trust();
+    new DataIdentity(cluster).setTrusted(true);
     startAndWait(cluster);
     if (new SetupSurvey(cluster, control).needsRestart()) {
       control.stop(cluster);

@@ -217,6 +217,9 @@ final class ServerControl {
     // A copy can replace a directory that root has filled, and that the owner cannot enter.
     if (cluster.owns(cluster.dataDirectory())) {
       cluster.files().delete(Postmaster.pidFile(cluster));
+      if (new NewTimeline(cluster).isUnfinished()) {
+        cluster.files().delete(cluster.recoverySignal());
+      }
     }
     String directories =
         cluster.config().value("unix_socket_directories").orElse("/var/run/postgresql");

@@ -69,7 +69,8 @@ final class ServerInspector {
     }
     ServerReadiness readiness =
         state.data() == Data.RESTORING
-            ? ServerReadiness.of(List.of(describeUnfinishedRestore(postmaster)))
+            ? ServerReadiness.of(
+                List.of(describeUnfinishedRestore(cluster, postmaster.isPresent())))
             : checks.evaluate(cluster, postmaster, state, monitor, members);
     return state.withChecks(
         readiness,
@@ -78,12 +79,17 @@ final class ServerInspector {
         findOrigin(cluster, postmaster, state));
   }
 
-  private UnmetCondition describeUnfinishedRestore(Optional<Postmaster> postmaster) {
+  private UnmetCondition describeUnfinishedRestore(PostgresqlCluster cluster, boolean running) {
+    boolean shutsDown =
+        cluster.config().value("recovery_target_action").orElse("").equals("shutdown");
     String remedy =
-        postmaster.isPresent()
+        running
             ? "let its recovery end (if it pauses at its target, call pg_wal_replay_resume())"
-            : "finish its recovery with pg_ctlcluster %d %s start"
-                .formatted(instance.version(), instance.name());
+            : "%sfinish its recovery with pg_ctlcluster %d %s start"
+                .formatted(
+                    shutsDown ? "set recovery_target_action to promote, " : "",
+                    instance.version(),
+                    instance.name());
     return new UnmetCondition(UnmetCondition.Kind.RESTORE_UNFINISHED, "", remedy);
   }
 
@@ -96,12 +102,13 @@ final class ServerInspector {
     DataIdentity identity = new DataIdentity(cluster);
     Optional<ClusterProcesses.Entry> server = postmaster.map(Postmaster::process);
     // A server that still answers has not been restored; somebody has deleted only the token.
-    boolean sameServer = state.activity() == Activity.READY && server.equals(trustedServer);
-    boolean replaced = identity.isReplaced();
-    if (!identity.isKnown() || (replaced && sameServer && state.data() == Data.PRIMARY)) {
-      identity.tryTrusting();
-      replaced = false;
+    boolean tokenDeleted =
+        state.primary().isPresent() && server.equals(trustedServer) && identity.lacksTokenFile();
+    boolean started = server.isPresent() && !server.equals(trustedServer);
+    if (started || tokenDeleted || !identity.isKnown()) {
+      identity.renew(tokenDeleted);
     }
+    boolean replaced = !tokenDeleted && identity.isReplaced();
     if (!replaced) {
       trustedServer = server;
     }
@@ -139,7 +146,8 @@ final class ServerInspector {
       case ServerMonitor.Reading.Answered answer -> {
         // A promotion removes standby.signal shortly before the recovery ends.
         boolean changing =
-            answer.sample().inRecovery() && !PathStamp.exists(cluster.standbySignal());
+            answer.sample().inRecovery()
+                && (data == Data.RESTORING || !PathStamp.exists(cluster.standbySignal()));
         yield changing || data == Data.DAMAGED
             ? describeFiles(cluster, members, data, Activity.BUSY, LogPosition.NONE)
             : describeAnswer(cluster, answer, address(members, postmaster.port()), members);
@@ -175,7 +183,7 @@ final class ServerInspector {
     // Without an upstream, it is told to follow again, which restarts it.
     String upstream =
         replica && !needsRestart(cluster, sample)
-            ? ConnectionStrings.addressOf(sample.settings().conninfo(), instance, members.self())
+            ? upstreamOf(cluster, sample.settings().conninfo(), members)
             : "";
     return new DatabaseState(
         replica ? Data.REPLICA : Data.PRIMARY,
@@ -257,9 +265,24 @@ final class ServerInspector {
         end,
         end,
         address(members, cluster.port()),
-        data == Data.REPLICA ? ConnectionStrings.addressOf(conninfo, instance, members.self()) : "",
+        data == Data.REPLICA ? upstreamOf(cluster, conninfo, members) : "",
         false,
         Optional.empty());
+  }
+
+  private String upstreamOf(
+      PostgresqlCluster cluster, String conninfo, DatabaseDriver.Cluster members)
+      throws IOException {
+    boolean detached =
+        conninfo.isEmpty()
+            && cluster
+                .config()
+                .find("primary_conninfo")
+                .filter(it -> it.file().endsWith(ManagedSettings.UPSTREAM))
+                .isPresent();
+    return detached
+        ? DatabaseState.DETACHED
+        : ConnectionStrings.addressOf(conninfo, instance, members.self());
   }
 
   private static String address(DatabaseDriver.Cluster members, int port) {

@@ -66,7 +66,12 @@ final class LossAcceptance implements RequestTask {
     }
     if (context.isRestored(observed)) {
       // The purpose of a restore is to give up commits that other nodes still have.
-      return Optional.empty();
+      return context.settings().members().stream()
+          .filter(it -> context.settings().suspended() && context.peers().runsAsPrimary(it))
+          .findFirst()
+          .map(
+              "end the maintenance first, so that the cluster can stop the primary on %s"
+                  ::formatted);
     }
     for (var report : context.peers().all().entrySet()) {
       NodeName node = report.getKey();

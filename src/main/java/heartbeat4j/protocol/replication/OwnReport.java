@@ -191,7 +191,7 @@ final class OwnReport {
     return context
         .server()
         .latest()
-        .filter(it -> it.state().data() == Data.REPLICA)
+        .filter(it -> it.state().data() == Data.REPLICA && !it.state().origin().replaced())
         .filter(
             it ->
                 it.expected()

@@ -113,6 +113,7 @@ final class ReplicaKeeper {
         && state.secured().timeline() >= record.position().timeline()) {
       // On an earlier timeline, it may wait for the rest of a record; a comparison ends that.
       reset();
+      context.onStreaming();
       trustOnceCaughtUp(now, observed);
     } else if (context.isDue(now, resumeAt)) {
       continueCycle(now, state, record);
@@ -189,7 +190,10 @@ final class ReplicaKeeper {
 
   private void onCompared(Moment now, DriverOperation.Outcome outcome, ReplicationRecord record) {
     boolean wasPrimary = server.latest().orElseThrow().state().data() == Data.PRIMARY;
-    if (outcome instanceof DriverOperation.Outcome.Done && wasPrimary && !mayFollow) {
+    if (outcome instanceof DriverOperation.Outcome.Diverged && context.mayHaveRunAlone()) {
+      String reason = "it has changes from a time in which haresources lacked the database";
+      onCompared(now, new DriverOperation.Outcome.ForeignHistory(reason), record);
+    } else if (outcome instanceof DriverOperation.Outcome.Done && wasPrimary && !mayFollow) {
       mayFollow = true;
     } else if (!(outcome instanceof DriverOperation.Outcome.Diverged)) {
       needsCopy &= !(outcome instanceof DriverOperation.Outcome.Done);

@@ -34,6 +34,8 @@ public final class Replication {
   /** How long a copy may lag behind a change before the status calls it incomplete. */
   private static final Duration INCOMPLETE_DELAY = Duration.ofSeconds(3);
 
+  private static final Duration DISTRUST_RETRY = Duration.ofSeconds(5);
+
   private record Active(long id, ReplicationRequest request, RequestTask task) {}
 
   private record DelayedStop(long id, ReplicationRequest.Stop request) {}
@@ -48,6 +50,7 @@ public final class Replication {
   private final StopDelay stopDelay;
   private final UpstreamGuard upstreamGuard;
   private final SortedMap<NodeName, Moment> incompleteSince = new TreeMap<>();
+  private Moment distrustAt = Moment.LONG_AGO;
   private Optional<Active> active = Optional.empty();
   private Optional<DelayedStop> delayedStop = Optional.empty();
   private Optional<PrimarySupervisor> supervisor = Optional.empty();
@@ -89,6 +92,7 @@ public final class Replication {
     advanceDelayedStop(now);
     forcedAcceptance.advance(now);
     advanceRequest(now);
+    rememberOutdatedData(now);
     advanceRole(now);
     statusCalls.advance(now);
     advanceRegister(now);
@@ -270,6 +274,21 @@ public final class Replication {
 
   private boolean isStarting() {
     return active.filter(it -> it.request() instanceof ReplicationRequest.Start).isPresent();
+  }
+
+  /** An older directory that is started by hand writes its own log, and soon passes the floor. */
+  private void rememberOutdatedData(Moment now) {
+    Optional<ServerInspection> outdated =
+        context
+            .server()
+            .current()
+            .filter(it -> it.state().data() == DatabaseState.Data.PRIMARY)
+            .filter(it -> !it.state().origin().replaced() && context.isRestored(it))
+            .filter(it -> !it.state().contains(it.expected().floor()));
+    if (active.isEmpty() && outdated.isPresent() && context.isDue(now, distrustAt)) {
+      distrustAt = now.plus(DISTRUST_RETRY);
+      LocalServer.Call _ = context.server().run(new DriverOperation.Trust(false));
+    }
   }
 
   private void advanceRole(Moment now) {

@@ -33,6 +33,9 @@ final class ReplicationContext {
   /** Set at the start if an earlier copy has been retired; never cleared. */
   private boolean retired;
 
+  /** Set if the database has just returned to haresources; cleared once the server streams. */
+  private boolean mayHaveRunAlone;
+
   ReplicationContext(
       ReplicationSettings settings, StoredCopy stored, long proposer, LongSupplier wallSeconds) {
     this.settings = settings;
@@ -99,6 +102,15 @@ final class ReplicationContext {
 
   void setRetired() {
     retired = true;
+    mayHaveRunAlone = register.durableCopy().record().isEmpty();
+  }
+
+  boolean mayHaveRunAlone() {
+    return mayHaveRunAlone;
+  }
+
+  void onStreaming() {
+    mayHaveRunAlone = false;
   }
 
   /**

@@ -20,9 +20,6 @@ final class UpstreamGuard {
   private final ReplicationContext context;
   private Moment retryAt = Moment.LONG_AGO;
 
-  /** Set when this class detaches the replica; cleared once the replica has an upstream again. */
-  private boolean detached;
-
   UpstreamGuard(ReplicationContext context) {
     this.context = context;
   }
@@ -33,9 +30,6 @@ final class UpstreamGuard {
     PeerReports peers = context.peers();
     NodeName primary = record.primary();
     boolean suspended = context.settings().suspended();
-    boolean unsafe =
-        peers.reports(primary, ServerCondition.NEEDS_COPY)
-            || (suspended && peers.reports(primary, ServerCondition.STOPPED));
     ServerInspection observed = server.latest().orElseThrow();
     DatabaseState state = observed.state();
     if (!context.settings().keepsData()
@@ -44,37 +38,26 @@ final class UpstreamGuard {
         || observed.findDefect(context.self(), record).isPresent()) {
       return false;
     }
-    if (server.current().isEmpty()) {
-      return unsafe;
-    }
-    boolean attached = !state.upstream().isEmpty();
-    if (attached && !unsafe) {
-      detached = false;
-    } else if (attached && context.isDue(now, retryAt)) {
-      detach(now, primary);
-    } else if (!attached && detached && suspended && state.isRunning()) {
-      // Without a suspension, the keeper of the replica does this.
-      boolean safe = peers.runsAsPrimary(primary) || !peers.isReporting(primary);
-      if (safe && context.isDue(now, retryAt)) {
-        run(now, new DriverOperation.Follow(record.address()));
+    boolean absent =
+        peers.reports(primary, ServerCondition.STOPPED)
+            || (!peers.isReporting(primary) && !state.streaming());
+    boolean unsafe = peers.reports(primary, ServerCondition.NEEDS_COPY) || (suspended && absent);
+    boolean detached = state.upstream().equals(DatabaseState.DETACHED);
+    boolean detach = unsafe && !detached && !state.upstream().isEmpty();
+    // Without a suspension, the keeper of the replica does this.
+    boolean attach = detached && suspended && state.isRunning() && peers.runsAsPrimary(primary);
+    if ((detach || attach) && server.current().isPresent() && context.isDue(now, retryAt)) {
+      retryAt = now.plus(RETRY);
+      if (detach) {
+        context.log(
+            Notice.Level.INFO,
+            "disconnecting the replica from " + primary,
+            "that server is stopped or unusable, and an operator may restore a backup there");
       }
+      LocalServer.Call _ =
+          server.run(
+              detach ? new DriverOperation.Detach() : new DriverOperation.Follow(record.address()));
     }
     return unsafe;
-  }
-
-  private void detach(Moment now, NodeName primary) {
-    if (!detached) {
-      context.log(
-          Notice.Level.INFO,
-          "disconnecting the replica from " + primary,
-          "the primary is stopped or unusable, and an operator may restore a backup there");
-    }
-    detached = true;
-    run(now, new DriverOperation.Detach());
-  }
-
-  private void run(Moment now, DriverOperation operation) {
-    retryAt = now.plus(RETRY);
-    LocalServer.Call _ = context.server().run(operation);
   }
 }

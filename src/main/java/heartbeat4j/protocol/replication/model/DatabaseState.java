@@ -36,6 +36,9 @@ public record DatabaseState(
     long keptLogBytes,
     DataOrigin origin) {
 
+  /** The upstream after {@link DriverOperation.Detach}. */
+  public static final String DETACHED = "nobody";
+
   /** The state before {@link #withChecks}. */
   public DatabaseState(
       Data data,

@@ -35,9 +35,11 @@ record RestoreFaults(DatabaseFacts facts) {
             .map(it -> it.remedy() + ", and then ")
             .findFirst()
             .orElse("");
-    return ("to keep it and give up all later commits, %srun ha replica accept-loss %s on %s;"
-            + " to discard it, %srun ha replica copy %s on %s")
-        .formatted(recovery, facts.name(), node, describeWayToPrimary(), facts.name(), node);
+    boolean blocked = facts.isPrimaryRunning() && facts.view().settings().suspended();
+    return (blocked ? "first end the maintenance; " : "")
+        + ("to keep it and give up all later commits, %srun ha replica accept-loss %s on %s;"
+                + " to discard it, %srun ha replica copy %s on %s")
+            .formatted(recovery, facts.name(), node, describeWayToPrimary(), facts.name(), node);
   }
 
   /** A copy needs a primary on another node. */
