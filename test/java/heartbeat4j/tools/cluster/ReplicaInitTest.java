@@ -423,6 +423,8 @@ class ReplicaInitTest {
   @Test
   void loadedDatabaseGetsItsRecordFromTheDaemons() {
     editEverywhere("haresources", GROUP, GROUP + " " + RESOURCE);
+    assertRefused("bob: its server is a primary too");
+    bob.postgresql.running = false;
 
     init();
 

@@ -3,6 +3,7 @@ package heartbeat4j.tools.cluster;
 import static heartbeat4j.tools.cluster.DataNodeCheck.refusal;
 
 import heartbeat4j.config.ConfigFiles;
+import heartbeat4j.protocol.replication.model.DatabaseState.Data;
 import heartbeat4j.protocol.replication.model.DriverOperation;
 import heartbeat4j.tools.agent.NodeReplication;
 import heartbeat4j.tools.remote.HaCommands;
@@ -64,6 +65,13 @@ record FirstReplicas(
    */
   void runForLoadedDatabase() {
     ReplicaSteps steps = inspect(/* keepsCopies= */ false);
+    for (DataNode other : steps.targets()) {
+      if (other.facts().running() && other.facts().data() == Data.PRIMARY) {
+        throw refusal(
+            "%s: its server is a primary too; if this node has the data, run there: %s stop"
+                .formatted(other.name(), group.database().command("pg_ctlcluster")));
+      }
+    }
     ClusterNode local = coordinator.local();
     steps.printPreparation();
     steps.printStep(local.name, "store a new record that names it as primary");

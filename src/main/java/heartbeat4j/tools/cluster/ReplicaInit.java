@@ -37,10 +37,12 @@ record ReplicaInit(
     DatabaseGroup chosen = DatabaseGroup.choose(layout, database, group);
     FirstReplicas setup = new FirstReplicas(coordinator, nodes, chosen, dryRun);
     if (nodes.stream().allMatch(it -> lists(it.present) && lists(it.loaded))) {
-      nodes.forEach(ReplicaInit::requireNoChange);
       if (new ReplicatedDatabases(coordinator, nodes).findRecordInForce(database).isPresent()) {
+        nodes.forEach(ReplicaInit::requireNoChange);
         new ReplicaAddition(coordinator, nodes, chosen, dryRun).run();
       } else {
+        // The change that has added the line cannot finish without a record.
+        nodes.forEach(ReplicaInit::requireLoadedFiles);
         setup.runForLoadedDatabase();
       }
       return;
@@ -103,11 +105,15 @@ record ReplicaInit(
     return ReplicatedDatabases.namedIn(files).contains(database);
   }
 
-  private static void requireNoChange(ClusterNode node) {
-    DaemonView view = node.daemon.orElseThrow();
-    if (!node.hasTextsOf(node.loaded) || view.outdated()) {
+  private static void requireLoadedFiles(ClusterNode node) {
+    if (!node.hasTextsOf(node.loaded) || node.daemon.orElseThrow().outdated()) {
       throw refusal(node.name + ": its daemon has not loaded the latest files; run ha apply first");
     }
+  }
+
+  private static void requireNoChange(ClusterNode node) {
+    requireLoadedFiles(node);
+    DaemonView view = node.daemon.orElseThrow();
     if (!view.differences().isEmpty()) {
       throw refusal(
           "%s: a change is unfinished: %s; see ha status"

@@ -301,7 +301,7 @@ class ReplicatedStatusTest {
         """
         critical group_not_running: group 192.0.2.10 runs nowhere: no member has a replication \
         record, so replication has been ended or was never set up
-          run ha replica init postgresql::15/main on the node with the newest data
+          on the node with the newest data, run ha replica init postgresql::15/main
         """);
   }
 
@@ -313,7 +313,7 @@ class ReplicatedStatusTest {
         """
         critical group_not_running: group 192.0.2.10 runs nowhere: too few members have a \
         replication record, so replication has been ended or was never set up
-          run ha replica init postgresql::15/main on the node with the newest data
+          on the node with the newest data, run ha replica init postgresql::15/main
         """);
   }
 

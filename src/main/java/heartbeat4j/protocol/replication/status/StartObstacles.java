@@ -73,7 +73,7 @@ record StartObstacles(DatabaseFacts facts) {
         Code.RECORD_INCOMPLETE,
         (holders.isEmpty() ? "no member has" : "too few members have")
             + " a replication record, so replication has been ended or was never set up",
-        "run " + initCommand() + " on the node with the newest data");
+        "on the node with the newest data, run " + initCommand());
   }
 
   private String initCommand() {
