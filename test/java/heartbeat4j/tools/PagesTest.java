@@ -42,6 +42,7 @@ class PagesTest {
           "nfs-on-lvm.md",
           "nodes-and-keys.md",
           "operations-and-maintenance.md",
+          "postgresql-backups.md",
           "postgresql-on-drbd.md",
           "postgresql-replication.md",
           "services.md",
@@ -59,7 +60,11 @@ class PagesTest {
       Set.of("developers/architecture.md", "watchdog-and-self-fencing.md");
 
   private static final Map<String, String> NAMES_OF_LONG_TITLES =
-      Map.of("add-change-or-remove-a-service", "services");
+      Map.of(
+          "add-change-or-remove-a-service",
+          "services",
+          "back-up-and-restore-a-replicated-database",
+          "postgresql-backups");
 
   private static final Pattern BLOCK =
       Pattern.compile("^```(.*)\n((?s:.*?))^```$", Pattern.MULTILINE);

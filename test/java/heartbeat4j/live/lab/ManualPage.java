@@ -87,6 +87,17 @@ public record ManualPage(String name, List<String> lines) {
     return new ManualPage(name + ", section " + heading, section);
   }
 
+  /** The lines from this third-level heading to the next heading. */
+  public ManualPage subsection(String heading) {
+    List<String> section =
+        lines.stream()
+            .dropWhile(line -> !line.equals("### " + heading))
+            .skip(1)
+            .takeWhile(line -> !line.startsWith("##"))
+            .toList();
+    return new ManualPage(name + ", section " + heading, section);
+  }
+
   /** The lines above this second-level heading. */
   public ManualPage before(String heading) {
     return new ManualPage(

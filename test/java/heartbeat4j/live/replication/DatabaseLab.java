@@ -170,7 +170,7 @@ public final class DatabaseLab implements AutoCloseable {
   }
 
   /** Runs the action on each data node now, and again at each boot, before heartbeat starts. */
-  void runAtEachBoot(Consumer<LabHost> action) {
+  public void runAtEachBoot(Consumer<LabHost> action) {
     dataNodeBoot = dataNodeBoot.andThen(action);
     dataNodes().forEach(action);
   }
