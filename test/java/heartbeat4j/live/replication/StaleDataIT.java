@@ -168,6 +168,8 @@ class StaleDataIT extends SharedDatabaseLab {
     localSql(primary, "alter role postgres set synchronous_commit = local");
     localSql(primary, "select pg_reload_conf()");
     awaitOutput(cluster.carol, "ha status", "synchronous_commit is local for role postgres");
+    // The command is longer than a line, and can be pasted only if it is not wrapped.
+    sh(cluster.carol, "ha status | grep -q 'psql .*ALTER ROLE postgres RESET .*pg_reload_conf'");
     awaitOutput(primary, "ha replica", "all but the newest commits are on");
 
     replica.powerCut();

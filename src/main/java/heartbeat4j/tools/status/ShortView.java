@@ -1,5 +1,6 @@
 package heartbeat4j.tools.status;
 
+import heartbeat4j.protocol.model.ControlCharacters;
 import heartbeat4j.protocol.model.status.ClusterCounts;
 import heartbeat4j.protocol.model.status.GroupStatus;
 import heartbeat4j.protocol.model.status.GroupSummary;
@@ -157,7 +158,12 @@ final class ShortView {
     String indent = "    next: ";
     boolean fits = TextLayout.wrap(indent, "", problem.nextStep()).size() == 1;
     for (String part : fits ? List.of(problem.nextStep()) : problem.nextStepParts()) {
-      TextLayout.wrap(indent, "      ", part).forEach(lines::add);
+      if (problem.nextStep().endsWith(StatusProblem.RUN + part)) {
+        // A shell would end the command at a line break.
+        lines.add(indent + ControlCharacters.toSpaces(part));
+      } else {
+        TextLayout.wrap(indent, "      ", part).forEach(lines::add);
+      }
       indent = "      ";
     }
   }
