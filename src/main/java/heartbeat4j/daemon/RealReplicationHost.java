@@ -7,7 +7,6 @@ import heartbeat4j.daemon.replication.ReplicationHost;
 import heartbeat4j.daemon.replication.ReplicationManager;
 import heartbeat4j.daemon.runtime.DaemonContext;
 import heartbeat4j.linux.database.DatabaseDriver;
-import heartbeat4j.linux.database.DatabaseDrivers;
 import heartbeat4j.linux.database.PostgresqlSetup;
 import heartbeat4j.linux.link.Device;
 import heartbeat4j.linux.log.Log;
@@ -118,7 +117,7 @@ final class RealReplicationHost implements ReplicationHost {
     PostgresqlSetup.of(database.instance())
         .describeUntestedVersion()
         .ifPresent(it -> log(new Notice(Notice.Level.WARN, database.name() + ": " + it, "")));
-    return DatabaseDrivers.open(database.driver(), database.instance());
+    return DatabaseDriver.forPostgresql(database.instance());
   }
 
   @Override

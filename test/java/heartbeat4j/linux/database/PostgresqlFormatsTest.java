@@ -252,7 +252,7 @@ class PostgresqlFormatsTest {
 
   @Test
   void missingInstallationHasNoData() throws IOException {
-    try (DatabaseDriver driver = DatabaseDrivers.open("postgresql", "999/main")) {
+    try (DatabaseDriver driver = DatabaseDriver.forPostgresql("999/main")) {
       DatabaseState state =
           driver.inspect(new DatabaseDriver.Cluster(ALICE, List.of(ALICE), Optional.empty()));
 

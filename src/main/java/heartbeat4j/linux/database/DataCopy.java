@@ -1,6 +1,7 @@
 package heartbeat4j.linux.database;
 
 import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.ShellWords;
 import heartbeat4j.protocol.replication.model.DatabaseState.Data;
 import heartbeat4j.protocol.replication.model.DriverOperation.Outcome;
 import heartbeat4j.protocol.replication.model.DriverOperation.Source;
@@ -124,11 +125,14 @@ final class DataCopy {
       boolean present = it.equals(data) && cluster.data() != Data.NONE;
       if (present || it.toString().startsWith(data + FORMER)) {
         // The server's user may be unable to create the data directory again.
-        paths.append(' ').append(quote(it)).append(present ? "/*" : "");
+        paths
+            .append(' ')
+            .append(ShellWords.quoteArgument(it.toString()))
+            .append(present ? "/*" : "");
         Optional<Path> log = DiskLayout.logOf(it);
         // That user could link anything, and root runs the command.
         if (log.isPresent() && cluster.owns(log.get())) {
-          paths.append(' ').append(quote(log.get()));
+          paths.append(' ').append(ShellWords.quoteArgument(log.get().toString()));
         }
       }
     }
@@ -137,11 +141,6 @@ final class DataCopy {
         : "; the cluster needs none of this node's present or former data, so unless you do, delete"
             + " it and copy again; run: rm -r"
             + paths;
-  }
-
-  private static String quote(Path path) {
-    String text = path.toString();
-    return text.matches("[\\w/.-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
   }
 
   static long neededBytes(long dataBytes) {

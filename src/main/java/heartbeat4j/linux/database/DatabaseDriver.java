@@ -13,6 +13,11 @@ import java.util.Optional;
  * the same time.
  */
 public interface DatabaseDriver extends AutoCloseable {
+  /** The driver of a cluster such as {@code 15/main}; this does no input or output. */
+  static DatabaseDriver forPostgresql(String instance) {
+    return new PostgresqlDriver(PostgresqlInstance.parse(instance));
+  }
+
   /**
    * What the driver must know about the cluster.
    *

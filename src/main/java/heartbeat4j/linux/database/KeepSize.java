@@ -1,6 +1,5 @@
 package heartbeat4j.linux.database;
 
-import static java.util.stream.Collectors.joining;
 
 import heartbeat4j.linux.database.PostgresqlConfig.Assignment;
 import java.io.IOException;
@@ -89,33 +88,23 @@ record KeepSize(PostgresqlCluster cluster) {
     }
     String line = value.map(it -> PostgresqlConfig.formatLine(NAME, it)).orElse("");
     cluster.write(managedFile(FILE), ManagedSettings.HEADER + line, PostgresqlCluster.PUBLIC_MODE);
-    replaceOwnLines(managedFile(ManagedSettings.GENERAL), "", PostgresqlCluster.PUBLIC_MODE);
+    ManagedSettings settings = new ManagedSettings(cluster);
+    settings.replaceLines(managedFile(ManagedSettings.GENERAL), this::isOwn, "");
     // Only the last line of that file outranks ALTER SYSTEM, and the files that follow ours.
     boolean overridden =
         assignmentsIn(cluster.readConfig()).stream()
             .dropWhile(it -> !it.file().equals(managedFile(FILE)))
             .anyMatch(it -> !isOwn(it));
-    replaceOwnLines(
+    settings.replaceLines(
         cluster.dataDirectory().resolve(PostgresqlConfig.AUTO_FILE),
-        overridden ? line : "",
-        PostgresqlCluster.PRIVATE_MODE);
+        this::isOwn,
+        overridden ? line : "");
     return true;
   }
 
   /** Unlike {@link #store}, this needs no free space. */
   void remove() throws IOException {
     cluster.files().delete(managedFile(FILE));
-  }
-
-  private void replaceOwnLines(Path file, String line, String mode) throws IOException {
-    List<String> lines = cluster.read(file).orElse("").lines().toList();
-    List<String> kept =
-        lines.stream()
-            .filter(it -> PostgresqlConfig.parseLine(it, file).filter(this::isOwn).isEmpty())
-            .toList();
-    if (kept.size() < lines.size() || !line.isEmpty()) {
-      cluster.write(file, kept.stream().map(it -> it + "\n").collect(joining()) + line, mode);
-    }
   }
 
   /** Release 4.4.0 has written a constant into the file with the general settings. */

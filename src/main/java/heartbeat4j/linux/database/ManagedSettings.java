@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /** Writes the driver's files in conf.d, whose names make the server read them last. */
@@ -291,18 +292,23 @@ final class ManagedSettings {
 
   private void removeOverrides(Set<String> names) throws IOException {
     Path file = cluster.dataDirectory().resolve(PostgresqlConfig.AUTO_FILE);
+    replaceLines(file, it -> names.contains(it.name()), "");
+  }
+
+  /** Removes the matching assignments from a file, and appends the text. */
+  void replaceLines(Path file, Predicate<PostgresqlConfig.Assignment> removed, String text)
+      throws IOException {
     List<String> lines = cluster.read(file).orElse("").lines().toList();
     List<String> kept =
         lines.stream()
-            .filter(
-                line ->
-                    PostgresqlConfig.parseLine(line, file)
-                        .filter(it -> names.contains(it.name()))
-                        .isEmpty())
+            .filter(it -> PostgresqlConfig.parseLine(it, file).filter(removed).isEmpty())
             .toList();
-    if (kept.size() < lines.size()) {
-      String text = kept.stream().map(line -> line + "\n").collect(joining());
-      cluster.write(file, text, PostgresqlCluster.PRIVATE_MODE);
+    if (kept.size() < lines.size() || !text.isEmpty()) {
+      boolean managed = file.startsWith(directory());
+      cluster.write(
+          file,
+          kept.stream().map(it -> it + "\n").collect(joining()) + text,
+          managed ? PostgresqlCluster.PUBLIC_MODE : PostgresqlCluster.PRIVATE_MODE);
     }
   }
 }

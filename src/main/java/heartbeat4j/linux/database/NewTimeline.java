@@ -1,5 +1,6 @@
 package heartbeat4j.linux.database;
 
+import heartbeat4j.protocol.model.ShellWords;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,7 +63,7 @@ record NewTimeline(PostgresqlCluster cluster) {
         cluster.config().value("restore_command").filter(it -> !it.isBlank()).orElse("false");
     return "own=%d last=%d\n".formatted(own, last)
         + FIND_TIMELINES
-        + "exec timeout -s KILL %d sh -c '%s'"
-            .formatted(ARCHIVE_SECONDS_MAX, archive.replace("'", "'\\''"));
+        + "exec timeout -s KILL %d sh -c %s"
+            .formatted(ARCHIVE_SECONDS_MAX, ShellWords.quote(archive));
   }
 }

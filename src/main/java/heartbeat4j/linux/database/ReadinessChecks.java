@@ -62,8 +62,7 @@ final class ReadinessChecks {
       DatabaseDriver.Cluster members)
       throws IOException {
     HostChecks host = new HostChecks(cluster, members.self());
-    boolean answers =
-        state.activity() == Activity.READY || state.activity() == Activity.INACCESSIBLE;
+    boolean answers = state.activity().acceptsConnections();
     Inputs inputs =
         new Inputs(
             postmaster.filter(_ -> answers),

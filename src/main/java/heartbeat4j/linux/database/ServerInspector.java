@@ -6,7 +6,6 @@ import heartbeat4j.protocol.replication.model.DatabaseState.Activity;
 import heartbeat4j.protocol.replication.model.DatabaseState.Data;
 import heartbeat4j.protocol.replication.model.LogPosition;
 import heartbeat4j.protocol.replication.model.ServerReadiness;
-import heartbeat4j.protocol.replication.model.UnmetCondition;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -17,13 +16,11 @@ final class ServerInspector {
   private final ServerControl control;
   private final ServerMonitor monitor;
   private final ReadinessChecks checks = new ReadinessChecks();
+  private final RestoreCheck restores = new RestoreCheck();
   private final RecoveryProgress progress = new RecoveryProgress();
 
   private Optional<PostgresqlCluster> cachedCluster = Optional.empty();
   private Optional<StoppedData> cachedData = Optional.empty();
-
-  /** The last server that has been seen running on the cluster's own data directory. */
-  private Optional<ClusterProcesses.Entry> trustedServer = Optional.empty();
 
   /** The end of a stopped server's log, valid while the stamps are; empty for damaged data. */
   private record StoppedData(List<PathStamp> stamps, Optional<LogPosition> end) {}
@@ -70,51 +67,13 @@ final class ServerInspector {
     ServerReadiness readiness =
         state.data() == Data.RESTORING
             ? ServerReadiness.of(
-                List.of(describeUnfinishedRestore(cluster, postmaster.isPresent())))
+                List.of(RestoreCheck.describeUnfinishedRestore(cluster, postmaster.isPresent())))
             : checks.evaluate(cluster, postmaster, state, monitor, members);
     return state.withChecks(
         readiness,
         progress.ticks(),
         keepsMoreLog ? new KeepSize(cluster).configured() << 20 : 0,
-        findOrigin(cluster, postmaster, state));
-  }
-
-  private UnmetCondition describeUnfinishedRestore(PostgresqlCluster cluster, boolean running) {
-    boolean shutsDown =
-        cluster.config().value("recovery_target_action").orElse("").equals("shutdown");
-    String remedy =
-        running
-            ? "let its recovery end (if it pauses at its target, call pg_wal_replay_resume())"
-            : "%sfinish its recovery with pg_ctlcluster %d %s start"
-                .formatted(
-                    shutsDown ? "set recovery_target_action to promote, " : "",
-                    instance.version(),
-                    instance.name());
-    return new UnmetCondition(UnmetCondition.Kind.RESTORE_UNFINISHED, "", remedy);
-  }
-
-  private DataOrigin findOrigin(
-      PostgresqlCluster cluster, Optional<Postmaster> postmaster, DatabaseState state)
-      throws IOException {
-    if (!state.data().isUsable()) {
-      return DataOrigin.UNKNOWN;
-    }
-    DataIdentity identity = new DataIdentity(cluster);
-    Optional<ClusterProcesses.Entry> server = postmaster.map(Postmaster::process);
-    // A server that still answers has not been restored; somebody has deleted only the token.
-    boolean tokenDeleted =
-        state.primary().isPresent() && server.equals(trustedServer) && identity.lacksTokenFile();
-    boolean started = server.isPresent() && !server.equals(trustedServer);
-    if (started || tokenDeleted || !identity.isKnown()) {
-      identity.renew(tokenDeleted);
-    }
-    boolean replaced = !tokenDeleted && identity.isReplaced();
-    if (!replaced) {
-      trustedServer = server;
-    }
-    long timeline = state.logEnd().timeline();
-    return new DataOrigin(
-        replaced, timeline > 1 ? new WalDirectory(cluster).history(timeline).forks() : List.of());
+        restores.findOrigin(cluster, postmaster, state));
   }
 
   /** The cluster as the last inspection has loaded it. */

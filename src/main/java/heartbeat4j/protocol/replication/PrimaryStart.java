@@ -4,7 +4,6 @@ import heartbeat4j.protocol.model.Durations;
 import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.Notice;
 import heartbeat4j.protocol.replication.model.DatabaseState;
-import heartbeat4j.protocol.replication.model.DatabaseState.Activity;
 import heartbeat4j.protocol.replication.model.DatabaseState.Data;
 import heartbeat4j.protocol.replication.model.DriverOperation;
 import heartbeat4j.protocol.replication.model.ReplicationRecord;
@@ -192,9 +191,7 @@ final class PrimaryStart implements RequestTask {
     if (!state.isRunning()) {
       return startServer(now);
     }
-    boolean serves =
-        state.activity() == Activity.READY || state.activity() == Activity.INACCESSIBLE;
-    return serves ? Ending.succeeded("") : Optional.empty();
+    return state.activity().acceptsConnections() ? Ending.succeeded("") : Optional.empty();
   }
 
   /** Restoring the requirement would hide that the named replica may lack commits. */

@@ -1,12 +1,10 @@
 package heartbeat4j.tools.agent;
 
 import heartbeat4j.config.model.Configuration;
-import heartbeat4j.config.model.DatabaseResource;
 import heartbeat4j.config.model.MediumConfig;
 import heartbeat4j.config.model.ReplicatedDatabase;
 import heartbeat4j.daemon.control.RuntimePaths;
 import heartbeat4j.linux.database.DatabaseDriver;
-import heartbeat4j.linux.database.DatabaseDrivers;
 import heartbeat4j.linux.database.PostgresqlSetup;
 import heartbeat4j.linux.threads.Threads;
 import heartbeat4j.protocol.model.resource.Resource;
@@ -85,7 +83,7 @@ public final class LocalNodePostgresql implements NodePostgresql, Closeable {
 
   private DatabaseDriver driverOf(String database) {
     return drivers.computeIfAbsent(
-        database, _ -> DatabaseDrivers.open(DatabaseResource.POSTGRESQL, instanceOf(database)));
+        database, _ -> DatabaseDriver.forPostgresql(instanceOf(database)));
   }
 
   private DatabaseDriver.Cluster clusterOf(String database) {

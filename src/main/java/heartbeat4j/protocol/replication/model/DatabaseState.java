@@ -93,7 +93,12 @@ public record DatabaseState(
     UNRESPONSIVE,
     /** It accepts connections, but refuses the driver's. The positions come from its files. */
     INACCESSIBLE,
-    READY
+    READY;
+
+    /** Whether clients can connect, even if the driver cannot. */
+    public boolean acceptsConnections() {
+      return this == READY || this == INACCESSIBLE;
+    }
   }
 
   /**
