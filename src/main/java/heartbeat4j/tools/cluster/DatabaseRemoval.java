@@ -14,6 +14,7 @@ final class DatabaseRemoval {
       %1$s is no longer replicated, and nothing starts its server. To run it without the cluster,
       stop the other data nodes with %2$s stop, and run on %3$s:
         rm -f /etc/postgresql/%4$s/conf.d/zz-heartbeat-synchronous.conf
+        rm -f /etc/postgresql/%4$s/conf.d/zz-heartbeat-log.conf
         echo auto > /etc/postgresql/%4$s/start.conf
         systemctl daemon-reload
         %2$s start
