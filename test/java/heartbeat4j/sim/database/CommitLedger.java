@@ -276,6 +276,7 @@ final class CommitLedger {
     directory.acceptedLosses = ++acceptedLosses;
     directory.substitutedAt = Optional.empty();
     directory.corrupt = false;
+    directory.acceptanceUnfinished = directory.replaced;
     directory.recoveredByOperator = false;
     newest = newest.lastSharedWith(directory.flushed).orElse(directory.flushed.upTo(0));
     database.trace("world", "the commits after %s are given up".formatted(newest));

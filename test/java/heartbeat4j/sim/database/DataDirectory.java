@@ -40,6 +40,9 @@ final class DataDirectory {
   /** The driver sees that it is not the directory that the cluster has last used on its host. */
   boolean replaced;
 
+  /** A loss has been accepted for it, but the driver has yet to trust it. Only checks read it. */
+  boolean acceptanceUnfinished;
+
   /** An operator's recovery has begun its timeline. Only checks read it. */
   boolean recoveredByOperator;
 

@@ -179,10 +179,11 @@ public final class SimulatedDatabase {
 
   /**
    * Whether the node has all commits, and the cluster can know that: the record names it, or did so
-   * before a claim that no promotion has followed.
+   * before a claim that no promotion has followed. An interrupted acceptance must be repeated.
    */
   public boolean mayBePrimary(NodeName node) {
     return hasAllCommits(node)
+        && !server(node).directory().acceptanceUnfinished
         && (ledger.record().names(node)
             || ledger.primaryBeforeUnusedClaim().equals(Optional.of(node)));
   }

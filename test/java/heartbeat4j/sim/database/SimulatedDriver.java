@@ -152,6 +152,7 @@ final class SimulatedDriver {
 
   private Outcome trust(boolean trusted) {
     server.directory().replaced = !trusted;
+    server.directory().acceptanceUnfinished &= !trusted;
     return Outcome.DONE;
   }
 
