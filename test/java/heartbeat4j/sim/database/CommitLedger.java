@@ -271,6 +271,8 @@ final class CommitLedger {
     require(lossAcceptedFor.containsKey(node), "%s begins a lineage without accept-loss", node);
     DataDirectory directory = database.server(node).directory();
     if (!directory.equals(lossAcceptedFor.get(node)) && isSubstituted(node)) {
+      // The positions of the former lineage no longer say which data is outdated.
+      directory.substitutedAt = Optional.of(record.position());
       directory = lossAcceptedFor.get(node);
     }
     directory.acceptedLosses = ++acceptedLosses;
