@@ -53,6 +53,7 @@ class BackupPageIT {
       """;
 
   /** The numbers are those of the blocks in the step "Restore the files". */
+  @SuppressWarnings("ImmutableEnumChecker") // List.of makes immutable lists.
   enum Tool {
     PGBACKREST("With pgBackRest", List.of(0), List.of(1)),
     PG_BASEBACKUP("With pg_basebackup", List.of(2), List.of(2, 3));

@@ -61,7 +61,7 @@ class CommitWatchTest {
   @Test
   void replicaThatFallsEverFurtherBehindCommitsThatDoNotWaitIsLeftBehind() {
     for (int second = 0; second < 12; second++) {
-      long end = 1000 + 100 * second;
+      long end = 1000 + 100L * second;
       observeCommits(second, /* waiting= */ 0, end, end, /* flushed= */ 1000 + 5 * second);
     }
 
@@ -71,7 +71,7 @@ class CommitWatchTest {
   @Test
   void slowReplicaIsNotLeftBehindByCommitsThatWait() {
     for (int second = 0; second < 30; second++) {
-      long end = 1000 + 100 * second;
+      long end = 1000 + 100L * second;
       observeCommits(second, /* waiting= */ 1, end, end, /* flushed= */ 1000 + 5 * second);
       assertFalse(watch.isLeftBehind());
     }
@@ -81,7 +81,7 @@ class CommitWatchTest {
   void slowReplicaMayCatchUpAfterItHasReleasedTheLastCommit() {
     observeCommits(0, /* waiting= */ 1, /* lastCommit= */ 0, /* logEnd= */ 9000, /* flushed= */ 99);
     for (int second = 1; second < 30; second++) {
-      observeCommits(second, /* waiting= */ 0, 9000, 9000, /* flushed= */ 100 * second);
+      observeCommits(second, /* waiting= */ 0, 9000, 9000, /* flushed= */ 100L * second);
       assertFalse(watch.isLeftBehind());
     }
   }

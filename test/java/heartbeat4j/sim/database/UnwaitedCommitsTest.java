@@ -79,7 +79,7 @@ class UnwaitedCommitsTest {
   void replicaStaysNamedWithAloneNoIfAllCommitsWait() {
     for (int seed = 0; seed < 40; seed++) {
       startCluster(seed, false);
-      database.runFor(seed * 37 * MILLISECOND);
+      database.runFor(seed * 37L * MILLISECOND);
 
       if (seed % 2 == 0) {
         server(bob).crash();

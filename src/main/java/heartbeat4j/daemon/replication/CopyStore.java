@@ -122,7 +122,7 @@ final class CopyStore {
 
   /** No write may follow. */
   CompletableFuture<Void> retire() {
-    return CompletableFuture.runAsync(() -> retire(host, file), thread::execute);
+    return CompletableFuture.runAsync(() -> retire(host, file), thread);
   }
 
   /** It blocks. A failure is repeated at the next start of the daemon. */

@@ -1,6 +1,5 @@
 package heartbeat4j.linux.database;
 
-
 import heartbeat4j.linux.database.PostgresqlConfig.Assignment;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -120,6 +120,7 @@ record OwnerFiles(FileUser user, Places rootPlaces) {
   }
 
   /** As {@link #list(Path)}, but root lists one of these places if the owner cannot. */
+  @SuppressWarnings("StreamResourceLeak") // The stream that the step returns is closed below.
   List<Path> list(Path directory, Places places) throws IOException {
     // With the dot, opening anything but a directory fails at once.
     try (DirectoryStream<Path> stream =
