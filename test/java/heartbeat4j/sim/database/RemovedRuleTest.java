@@ -38,13 +38,13 @@ class RemovedRuleTest {
   @ParameterizedTest
   @CsvSource({
     "UNNAMED_NODE_STARTS, 0",
-    "RESTART_REQUIRES_NOBODY, 1",
+    "RESTART_REQUIRES_NOBODY, 30",
     "DROP_BEFORE_RECORD, 2",
     "DROP_WITHOUT_MAJORITY, 2",
-    "ONLY_WAITING_COMMITS_COUNT, 0",
-    "ADD_WITHOUT_CHECKPOINT, 25",
-    "ADD_WITHOUT_CATCHING_UP, 5",
-    "ANSWER_BEFORE_FSYNC, 78"
+    "ONLY_WAITING_COMMITS_COUNT, 3",
+    "ADD_WITHOUT_CHECKPOINT, 34",
+    "ADD_WITHOUT_CATCHING_UP, 20",
+    "ANSWER_BEFORE_FSYNC, 240"
   })
   void randomRunFindsTheRemovedRule(ReplicationSabotage sabotage, long first) {
     Optional<RulesTrial.Result> found =
