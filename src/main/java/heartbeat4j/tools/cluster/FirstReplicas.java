@@ -19,6 +19,8 @@ import java.util.TreeMap;
  */
 record FirstReplicas(
     Coordinator coordinator, List<ClusterNode> nodes, DatabaseGroup group, boolean dryRun) {
+  /** The command fails after this many requests for a record. */
+  private static final int RECORD_ATTEMPTS_MAX = 5;
 
   void run() {
     ReplicaSteps steps = inspect(/* keepsCopies= */ true);
@@ -83,16 +85,34 @@ record FirstReplicas(
     }
     steps.prepareHosts(group.layout().deadtimeMillis());
     local.postgresql.preparePrimary(resource());
-    HaCommands.Output output = local.ha("replica", "accept-loss", "--yes", resource());
-    if (output.exit() != 0) {
-      throw local.failure(output.text().strip().lines().reduce("", (_, last) -> last));
-    }
+    createRecordByDaemons(local);
     coordinator.print(local.name + ": stored the record");
     // A start that has found no record would be retried only after a minute.
     local.ha("clear", "--", group.line().group());
     new Convergence(coordinator, nodes).awaitRunningGroups();
     steps.copyByDaemons();
     new Convergence(coordinator, nodes).awaitReplicationOf(resource());
+  }
+
+  /** A stop of the group interrupts the request, before or after it has taken effect. */
+  private void createRecordByDaemons(ClusterNode local) {
+    for (int attempts = 1; ; attempts++) {
+      HaCommands.Output output = local.ha("replica", "accept-loss", "--yes", resource());
+      if (output.exit() == 0) {
+        return;
+      }
+      String cause = output.text().strip().lines().reduce("", (_, last) -> last);
+      coordinator.pause();
+      if (new ReplicatedDatabases(coordinator, nodes)
+          .findRecordInForce(group.database())
+          .isPresent()) {
+        coordinator.print("warning: " + local.name + ": " + cause);
+        return;
+      }
+      if (attempts == RECORD_ATTEMPTS_MAX) {
+        throw local.failure(cause);
+      }
+    }
   }
 
   private String resource() {
