@@ -81,6 +81,19 @@ class ReturnedLineTest {
     assertTrue(database.server(alice.name).directory().replaced);
   }
 
+  @Test
+  void nodeHasNoCheckResultUntilItsAcceptanceHasEnded() {
+    members.forEach(it -> database.file(it).retire());
+    database.server(alice.name).startByHand();
+    cluster.hosts().forEach(Host::start);
+    database.runFor(3 * SECOND);
+
+    DatabaseChaos.acceptLoss(database, alice.name);
+
+    assertTrue(cluster.scheduler().await(alice::isEligible, SECOND / 1000, 10 * SECOND));
+    assertEquals(2, database.server(alice.name).directory().flushed.timeline().number());
+  }
+
   private void request(Host host, ReplicationRequest request) {
     host.member().orElseThrow().submit(request, 70 * SECOND);
     database.runFor(70 * SECOND);

@@ -100,7 +100,7 @@ public final class Replication {
     if (usesServer()) {
       context.server().inspectIfDue(now, this::createExpectation);
     }
-    if (context.settings().keepsData() && !timelineStart.isPending()) {
+    if (context.settings().keepsData() && !isAcceptingLoss()) {
       eligibility.update(now, isStarting());
       retention.advance(now);
     }
@@ -270,6 +270,13 @@ public final class Replication {
       stopDelay.onPrimaryStarted(now);
     }
     ending.ifPresent(it -> endRequest(it.result(), it.text()));
+  }
+
+  /** A result of the group's check would bring a start or a stop, which interrupts the request. */
+  private boolean isAcceptingLoss() {
+    boolean requested =
+        active.filter(it -> it.request() instanceof ReplicationRequest.AcceptLoss).isPresent();
+    return timelineStart.isPending() || (requested && eligibility.isEligible().isEmpty());
   }
 
   private boolean isStarting() {
