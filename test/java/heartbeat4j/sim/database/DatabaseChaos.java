@@ -58,6 +58,7 @@ public final class DatabaseChaos {
     beginHostConditions();
     DatabaseRestores restores = new DatabaseRestores(database, random);
     repeat(4, 10, "OPERATOR may restore a backup", restores::restoreAtRandom);
+    repeat(6, 8, "OPERATOR may remove its line and put it back", this::retireCopy);
     repeat(3, 4, "CLIENTS CHANGE synchronous_commit", _ -> database.setUnwaitedShare(anyShare()));
   }
 
@@ -134,6 +135,14 @@ public final class DatabaseChaos {
       database.trace(server.name(), "STATE DIRECTORY IS WIPED");
       reboot.accept(server.name());
       database.file(server.name()).wipe();
+    }
+  }
+
+  /** The member retires its copy of the record, under the same assumption. */
+  private void retireCopy(SimulatedServer server) {
+    if (database.survivesLossOfCopy(server.name())) {
+      reboot.accept(server.name());
+      database.file(server.name()).retire();
     }
   }
 

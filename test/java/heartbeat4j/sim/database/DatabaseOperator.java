@@ -97,6 +97,7 @@ public final class DatabaseOperator {
     long shared = local.flushed.lastSharedWith(source.flushed).map(WalRecord::end).orElse(0L);
     boolean diverged = shared < local.flushed.end();
     return shared < source.keptFrom
+        || (diverged && database.file(node).isRetired())
         || (diverged && (shared < local.keptFrom || !database.options().rewind()));
   }
 

@@ -37,14 +37,14 @@ class RemovedRuleTest {
   /** The search begins with the seed that last found the sabotage. */
   @ParameterizedTest
   @CsvSource({
-    "UNNAMED_NODE_STARTS, 0",
-    "RESTART_REQUIRES_NOBODY, 30",
+    "UNNAMED_NODE_STARTS, 2",
+    "RESTART_REQUIRES_NOBODY, 92",
     "DROP_BEFORE_RECORD, 2",
-    "DROP_WITHOUT_MAJORITY, 2",
-    "ONLY_WAITING_COMMITS_COUNT, 3",
-    "ADD_WITHOUT_CHECKPOINT, 34",
+    "DROP_WITHOUT_MAJORITY, 6",
+    "ONLY_WAITING_COMMITS_COUNT, 6",
+    "ADD_WITHOUT_CHECKPOINT, 111",
     "ADD_WITHOUT_CATCHING_UP, 20",
-    "ANSWER_BEFORE_FSYNC, 240"
+    "ANSWER_BEFORE_FSYNC, 444"
   })
   void randomRunFindsTheRemovedRule(ReplicationSabotage sabotage, long first) {
     Optional<RulesTrial.Result> found =
