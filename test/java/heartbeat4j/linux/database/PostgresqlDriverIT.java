@@ -400,9 +400,10 @@ class PostgresqlDriverIT {
     bob.await(it -> it.secured().offset() >= offset);
     alice.await(it -> it.secured().offset() >= offset);
 
-    // The server may have added its periodic record of running transactions.
-    long excess = alice.crash().logEnd().offset() - offset;
-    assertTrue(excess >= 0 && excess <= 100, excess + " bytes");
+    // The server adds records of its own, such as the periodic one of running transactions.
+    long written = WalDirectory.parseOffset(alice.sql("SELECT pg_current_wal_lsn()"));
+    long end = alice.crash().logEnd().offset();
+    assertTrue(end >= offset && end <= written + 100, (end - offset) + " bytes");
     LogPosition replayed =
         bob.await(it -> !it.streaming() && it.secured().equals(it.logEnd())).secured();
     assertEquals(replayed, bob.crash().logEnd());
