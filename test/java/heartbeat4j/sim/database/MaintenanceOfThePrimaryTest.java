@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.replication.model.DatabaseState.Data;
+import heartbeat4j.protocol.replication.model.LogPosition;
+import heartbeat4j.protocol.replication.model.ReplicationMessage.Report;
 import heartbeat4j.protocol.replication.model.ReplicationRequest;
 import heartbeat4j.sim.checks.Exemptions;
 import heartbeat4j.sim.database.DatabaseRestores.Tool;
@@ -85,6 +87,31 @@ class MaintenanceOfThePrimaryTest {
     database.runFor(3 * SECOND);
 
     assertFalse(cluster.host(primary.name()).isEligible());
+  }
+
+  @Test
+  void floorOnALaterTimelineDoesNotMakeAFormerPrimaryRestored() {
+    SimulatedMember member = database.member(primary.name()).orElseThrow();
+    Report last = member.view().reports().get(replica.name());
+
+    // The replica has missed a change of the record, but has heard of the new primary's floor.
+    member.receive(
+        replica.name(),
+        new Report(
+            last.copyId(),
+            last.accepted(),
+            last.lineage(),
+            new LogPosition(2, last.floor().offset()),
+            last.condition(),
+            last.detail(),
+            last.eligible(),
+            last.secured(),
+            last.lags(),
+            last.readiness(),
+            last.keptLog()));
+    database.runFor(10 * SECOND);
+
+    assertFalse(cluster.host(primary.name()).isEligible() || primary.directory().replaced);
   }
 
   @Test

@@ -56,8 +56,8 @@ record SourceServer(
           "the server at %s is at %s, before %s"
               .formatted(source.address(), server.flushed, source.position()));
     }
-    if (new DataOrigin(false, TimelineHistory.parse(server.historyText).forks())
-        .forksBefore(source.position())) {
+    if (!new DataOrigin(false, TimelineHistory.parse(server.historyText).forks())
+        .leadsThrough(source.position(), server.flushed)) {
       throw new IOException(
           "the timeline of the server at %s forks off before %s"
               .formatted(source.address(), source.position()));

@@ -123,8 +123,8 @@ final class ReplicationContext {
   }
 
   /**
-   * Whether somebody has put other data of this database in place of the cluster's. Without the
-   * current record, a primary's log may only seem outdated, because another node has taken over.
+   * Whether somebody has put other data of this database in place of the cluster's. With an old
+   * record, or a floor on a later timeline, another node may merely have taken over.
    */
   boolean isRestored(ServerInspection observed) {
     DatabaseState state = observed.state();
@@ -137,6 +137,8 @@ final class ReplicationContext {
                   || register
                       .chosen()
                       .filter(it -> it.primary().equals(self()) && register.isChosenCurrent())
+                      .filter(
+                          _ -> observed.expected().floor().timeline() <= state.logEnd().timeline())
                       .flatMap(it -> observed.findForeignHistory(self(), it))
                       .isPresent());
     };

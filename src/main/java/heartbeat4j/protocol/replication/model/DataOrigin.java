@@ -15,9 +15,14 @@ public record DataOrigin(boolean replaced, List<LogPosition> forks) {
     forks = List.copyOf(forks);
   }
 
-  /** Whether the log has left the timeline of that position before it reached the position. */
-  public boolean forksBefore(LogPosition position) {
+  /** Whether a log that ends there has the position, as far as the forks are known. */
+  public boolean leadsThrough(LogPosition position, LogPosition end) {
+    if (end.timeline() <= position.timeline()
+        || forks.isEmpty()
+        || position.equals(LogPosition.NONE)) {
+      return end.hasReached(position);
+    }
     return forks.stream()
-        .anyMatch(it -> it.timeline() == position.timeline() && it.offset() < position.offset());
+        .anyMatch(it -> it.timeline() == position.timeline() && it.hasReached(position));
   }
 }

@@ -163,7 +163,7 @@ public record DatabaseState(
 
   /** Whether the log has that position; a later timeline can have forked off before it. */
   public boolean contains(LogPosition position) {
-    return logEnd.hasReached(position) && !origin.forksBefore(position);
+    return origin.leadsThrough(position, logEnd);
   }
 
   public boolean isRunning() {
