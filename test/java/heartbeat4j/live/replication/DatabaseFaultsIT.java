@@ -37,8 +37,8 @@ class DatabaseFaultsIT {
   /** Beyond the takeover time, so that the next fault can hit any step of a failover. */
   private static final int PAUSE_MILLIS_MAX = 6_000;
 
-  /** A failed start is retried after a minute, and a hung server's stop takes as long. */
-  private static final Duration RECOVERY_MAX = Duration.ofMinutes(4);
+  /** A node whose server has failed twice is unhealthy for five minutes. */
+  private static final Duration RECOVERY_MAX = Duration.ofMinutes(7);
 
   private final Map<RandomFaults.Kind, Integer> injected = new EnumMap<>(RandomFaults.Kind.class);
   private int copies;
