@@ -313,7 +313,7 @@ public final class Replication {
     } else if (record.isEmpty()
         || upstreamGuard.advance(now, record.get())
         || context.settings().suspended()
-        || !context.settings().keepsData()) {
+        || !(context.settings().keepsData() || hasClaim(record.get()))) {
       dropRole();
     } else {
       if (keeper.isEmpty()) {
@@ -322,6 +322,11 @@ public final class Replication {
       }
       keeper.get().advance(now, record.get());
     }
+  }
+
+  /** A node that has become a witness must still withdraw it, or no node could be primary. */
+  private boolean hasClaim(ReplicationRecord record) {
+    return context.claim().filter(it -> it.isInForce(context.self(), record)).isPresent();
   }
 
   private boolean isLegitimatePrimary(ServerInspection observed) {
