@@ -9,8 +9,8 @@ import java.util.Optional;
 
 /** Finds out at each inspection where the data comes from, and keeps its token current. */
 final class RestoreCheck {
-  /** The last server that has been seen running on the cluster's own data directory. */
-  private Optional<ClusterProcesses.Entry> trustedServer = Optional.empty();
+  /** The start time of the last server that has been seen running on the cluster's own data. */
+  private Optional<Long> trustedServer = Optional.empty();
 
   static UnmetCondition describeUnfinishedRestore(PostgresqlCluster cluster, boolean running) {
     boolean shutsDown =
@@ -33,7 +33,7 @@ final class RestoreCheck {
       return DataOrigin.UNKNOWN;
     }
     DataIdentity identity = new DataIdentity(cluster);
-    Optional<ClusterProcesses.Entry> server = postmaster.map(Postmaster::process);
+    Optional<Long> server = postmaster.map(it -> it.process().startTicks());
     // A server that still answers has not been restored; somebody has deleted only the token.
     boolean tokenDeleted =
         state.primary().isPresent() && server.equals(trustedServer) && identity.lacksTokenFile();

@@ -67,6 +67,16 @@ class RestoreFaultsTest {
     assertTrue(nextStep().contains("put the former data directory back"), this::nextStep);
   }
 
+  @Test
+  void outageNamesTheDeadPrimaryBeforeAnyLoss() {
+    restore(BOB);
+    cluster.dead(ALICE).unowned();
+
+    StatusProblem outage = cluster.document().problems().getFirst();
+
+    assertTrue(outage.nextStep().startsWith("start alice, or "), outage::nextStep);
+  }
+
   private void restore(NodeName node) {
     cluster.report(node, ServerCondition.NEEDS_COPY, "").unmet(node, Kind.RESTORED, "", "");
   }

@@ -24,7 +24,6 @@ record RestoreFaults(DatabaseFacts facts) {
     return new Diagnosis(
         Code.DATA_RESTORED,
         reason + ", so the cluster neither promotes nor rewinds it",
-        facts.detailOf(node),
         describeChoice(node));
   }
 

@@ -120,7 +120,9 @@ record StartObstacles(DatabaseFacts facts) {
       return Optional.empty();
     }
     Optional<NodeName> restored = facts.namedNodes().stream().filter(facts::isRestored).findFirst();
-    if (restored.isPresent()) {
+    // A named node that is only away has every commit, so bringing it back comes first.
+    if (restored.isPresent()
+        && facts.namedNodes().stream().allMatch(it -> facts.isRestored(it) || hasLostCommits(it))) {
       String choice = new RestoreFaults(facts).describeChoice(restored.get());
       return Optional.of(
           new Diagnosis(Code.NO_SYNCHRONOUS_REPLICA, facts.describeCopies(record), choice));
