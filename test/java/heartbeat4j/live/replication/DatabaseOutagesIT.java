@@ -1,7 +1,6 @@
 package heartbeat4j.live.replication;
 
 import static heartbeat4j.live.replication.DatabaseLab.CONFIG_DIRECTORY;
-import static heartbeat4j.live.replication.DatabaseLab.DATA_DIRECTORY;
 import static heartbeat4j.live.replication.DatabaseLab.RESOURCE;
 import static heartbeat4j.live.replication.DatabaseLab.VIP;
 import static heartbeat4j.live.replication.DatabaseLab.sh;
@@ -115,7 +114,8 @@ class DatabaseOutagesIT extends SharedDatabaseLab {
   void commitsContinueWhenTheReplicasDiskHangs() {
     LabHost primary = primary();
     LabHost replica = replica();
-    try (LoopDisk disk = new LoopDisk(replica, DATA_DIRECTORY, "2G")) {
+    try (LoopDisk disk =
+        new LoopDisk(replica, "/var/lib/postgresql/" + DatabaseLab.VERSION, "2G")) {
       assertRecovers();
 
       printOutage("hung disk", disk::freeze);
