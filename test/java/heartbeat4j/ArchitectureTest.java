@@ -277,7 +277,8 @@ class ArchitectureTest {
             "RandomAccessFile",
             "DurableFile");
     String metadata =
-        "is[A-Z].*|get[A-Z].*|exists|notExists|length|size|lastModified|readAttributes|readSymbolicLink|toPath"
+        "is[A-Z].*|get[A-Z].*|exists|notExists|length|size|lastModified"
+            + "|readAttributes|readSymbolicLink|toPath"
             + "|temporaryPath|describeCause";
 
     Set<String> users =

@@ -158,7 +158,8 @@ public enum Exemption {
       "The removed members still hold the former record, so they must never run the database"
           + " again."),
   RECENT_DIRECTORY(
-      "An older directory is recognised reliably only if its log ends before the floor."),
+      "One case remains: a snapshot that includes both files, or was taken since their last"
+          + " renewal, and whose log has reached the floor when a daemon first sees it."),
 
   // ---- Heartbeat 3 in a mixed pair ----
 

@@ -57,6 +57,7 @@ class RepairCommandTest {
         bob has been stale since %s, or longer.
         Every commit that bob has not received since then is LOST: at least 2.0 MiB of log.
         alice will need ha replica copy, which keeps its present data under another name.
+        If you archive the log, make a new backup once the database runs.
         bob may now become primary; ha status shows the progress.
         """
             .formatted(WallTimeFormat.local().format(1_790_000_000)),

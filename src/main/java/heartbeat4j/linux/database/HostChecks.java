@@ -96,7 +96,8 @@ record HostChecks(PostgresqlCluster cluster, NodeName self) {
                 new UnmetCondition(
                     UnmetCondition.Kind.LOG_MISSING,
                     "pg_wal leads to " + it,
-                    "on %2$s, mount the volume of %1$s; only if the log is lost, create that directory"
+                    ("on %2$s, mount the volume of %1$s; only if the log is lost, create that"
+                            + " directory")
                         .formatted(it, self)))
         .ifPresent(unmet::add);
     new ArchiveBacklog(cluster).findOverdue(self).ifPresent(unmet::add);

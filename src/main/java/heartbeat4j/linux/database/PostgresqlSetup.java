@@ -144,7 +144,8 @@ public final class PostgresqlSetup {
   /** A warning for a major version that is newer than all that have been tested. */
   public Optional<String> describeUntestedVersion() {
     return Optional.of(
-            "replication has been tested with PostgreSQL %d to %d, but not with %d; try a switchover and a failover before you rely on it"
+            ("replication has been tested with PostgreSQL %d to %d, but not with %d; try a"
+                    + " switchover and a failover before you rely on it")
                 .formatted(VERSION_MIN, VERSION_TESTED_MAX, instance.version()))
         .filter(_ -> instance.version() > VERSION_TESTED_MAX);
   }

@@ -83,7 +83,9 @@ final class DataNodeCheck {
     if (target.facts().freeBytes() < neededBytes) {
       add(
           target,
-          "the copy needs %s next to %s, but only %s are free; make room there, for example by deleting that directory's contents, or any %2$s.before-*, if you do not need them"
+          ("the copy needs %s next to %s, but only %s are free; make room there, for example by"
+                  + " deleting that directory's contents, or any %2$s.before-*, if you do not need"
+                  + " them")
               .formatted(
                   DatabaseStatus.formatBytes(neededBytes),
                   target.facts().dataDirectory(),
@@ -96,7 +98,8 @@ final class DataNodeCheck {
             .findMissing(target.inheritedLogParent(primary).stream().toList())) {
       add(
           target,
-          "%s has its log in %s, which is missing here; mount a volume for it, and give that directory to the server's user"
+          ("%s has its log in %s, which is missing here; mount a volume for it, and give that"
+                  + " directory to the server's user")
               .formatted(primary.name(), path));
     }
     ReplicaSettings settings = new ReplicaSettings(primary.server(), target.server());
