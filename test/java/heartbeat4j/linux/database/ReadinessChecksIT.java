@@ -3,6 +3,7 @@ package heartbeat4j.linux.database;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.protocol.replication.model.DatabaseState;
 import heartbeat4j.protocol.replication.model.DatabaseState.Activity;
 import heartbeat4j.protocol.replication.model.DatabaseState.Data;
 import heartbeat4j.protocol.replication.model.DriverOperation;
@@ -110,7 +111,9 @@ class ReadinessChecksIT extends ServerPair {
 
     bob.done(new DriverOperation.Start());
 
-    assertEquals(Activity.BUSY, bob.await(it -> it.logEnd().equals(end)).activity());
+    DatabaseState waiting = bob.await(it -> it.logEnd().equals(end));
+    assertEquals(Activity.BUSY, waiting.activity());
+    assertContains("many savepoints", waiting.readiness().toString());
     bob.done(new DriverOperation.PreparePromotion(Requirement.NOBODY));
     bob.promote();
   }

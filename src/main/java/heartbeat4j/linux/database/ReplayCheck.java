@@ -4,6 +4,7 @@ import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.replication.model.DatabaseState;
 import heartbeat4j.protocol.replication.model.DatabaseState.Activity;
 import heartbeat4j.protocol.replication.model.DatabaseState.Data;
+import heartbeat4j.protocol.replication.model.LogPosition;
 import heartbeat4j.protocol.replication.model.UnmetCondition;
 import java.io.IOException;
 import java.time.Duration;
@@ -42,6 +43,14 @@ final class ReplayCheck {
 
   Optional<UnmetCondition> evaluate(DatabaseState state, ServerMonitor session, NodeName self)
       throws IOException {
+    // Only a recovery that has replayed all its log has a position while the server is busy.
+    if (state.activity() == Activity.BUSY && !state.logEnd().equals(LogPosition.NONE)) {
+      return Optional.of(
+          new UnmetCondition(
+              UnmetCondition.Kind.NO_SESSION_YET,
+              "it may have started within a transaction with many savepoints",
+              "let the long transactions on the primary end"));
+    }
     long now = System.nanoTime();
     long position = state.secured().offset();
     if (state.activity() != Activity.READY

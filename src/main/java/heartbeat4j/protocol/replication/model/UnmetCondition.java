@@ -31,6 +31,7 @@ public record UnmetCondition(Kind kind, String cause, String remedy) {
     COPY_IMPOSSIBLE(Impact.NOTHING, "the data on %s could not be replaced by a copy"),
     PROMOTION_UNFINISHED(
         Impact.NOTHING, "the server on %s has ended in the middle of its promotion"),
+    NO_SESSION_YET(Impact.NOTHING, "the replica %s accepts no sessions yet"),
     RESTORED(Impact.NOTHING, "the data on %s has been restored or replaced"),
     RESTORE_UNFINISHED(Impact.NOTHING, "the data on %s is a backup whose recovery has not ended"),
     /** A kind that a later release has added. */
