@@ -247,7 +247,10 @@ class PostgresqlSafetyIT {
     bob.done(new Rewind(alice.source()));
 
     bob.forgetPositions();
+    assertEquals(3, bob.inspect().logEnd().timeline());
     bob.follow(alice);
+    bob.catchUp(alice);
+    assertEquals("t", bob.sql("SELECT to_regclass('diverged') IS NULL"));
   }
 
   @Test
