@@ -185,7 +185,14 @@ class RepairCommandTest {
     String otherName = NAME + "2";
     var other =
         new DatabaseStatus(
-            otherName, otherName, "", false, Optional.empty(), List.of(), Optional.empty());
+            otherName,
+            otherName,
+            "",
+            false,
+            Optional.empty(),
+            List.of(),
+            Optional.empty(),
+            List.of());
     StatusDocument two = one.withDatabases(List.of(one.databases().getFirst(), other), List.of());
     String both = "; name one of " + NAME + ", " + otherName;
 

@@ -235,6 +235,22 @@ public final class PostgresqlSetup {
       throw new IOException("the password must be printable ASCII without a colon or backslash");
     }
     PostgresqlCluster cluster = PostgresqlCluster.require(instance);
+    writeManagedFiles(addresses, timeout, /* primaryRestarts= */ false);
+    new KeepSize(cluster.reloaded()).initialize();
+    cluster.write(
+        instance.passwordFile(), PASSWORD_PREFIX + password + "\n", PostgresqlCluster.PRIVATE_MODE);
+    disableAutomaticStarts(cluster);
+    control.reload(cluster);
+  }
+
+  /**
+   * Derives the managed settings and access rules from the operator's files, without a reload.
+   *
+   * @param primaryRestarts a primary then gives up the limits that it has inherited as a replica
+   */
+  public void writeManagedFiles(List<String> addresses, Duration timeout, boolean primaryRestarts)
+      throws IOException {
+    PostgresqlCluster cluster = PostgresqlCluster.require(instance);
     cluster.config().requireComplete();
     Path rulesFile =
         cluster
@@ -250,11 +266,9 @@ public final class PostgresqlSetup {
         cluster.config().without(settings.directory().resolve(ManagedSettings.GENERAL));
     settings.write(ManagedSettings.GENERAL, ReplicationDefaults.settings(operators, timeout));
     cluster.write(rulesFile.toRealPath(), rules, "rw-r-----");
-    new KeepSize(cluster.reloaded()).initialize();
-    cluster.write(
-        instance.passwordFile(), PASSWORD_PREFIX + password + "\n", PostgresqlCluster.PRIVATE_MODE);
-    disableAutomaticStarts(cluster);
-    control.reload(cluster);
+    if (primaryRestarts && cluster.data() == DatabaseState.Data.PRIMARY) {
+      cluster.files().delete(settings.directory().resolve(ManagedSettings.LIMITS));
+    }
   }
 
   private void disableAutomaticStarts(PostgresqlCluster cluster) throws IOException {

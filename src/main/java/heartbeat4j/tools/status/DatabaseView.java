@@ -61,6 +61,17 @@ public final class DatabaseView {
       TextLayout.wrap("", "  ", database.name() + ": " + database.summary()).forEach(lines::add);
       new StatusView(document, coloured).addTableIfNotEmpty(rows(database), lines);
       database.describeKeptLog().ifPresent(it -> lines.add("").add(it));
+      if (!database.notes().isEmpty()) {
+        addNotes(database, lines.add(""));
+      }
+    }
+  }
+
+  private static void addNotes(DatabaseStatus database, StringJoiner lines) {
+    for (DatabaseStatus.Note note : database.notes()) {
+      TextLayout.wrap("  note: ", "    ", note.text()).forEach(lines::add);
+      String step = note.nextStep();
+      ShortView.addNextStep(step, List.of(step.split("(?<=, run:) ", 2)), lines);
     }
   }
 
@@ -82,6 +93,7 @@ public final class DatabaseView {
     for (DatabaseStatus it : document.databases()) {
       lines.add("database " + it.name());
       TextLayout.wrap("  ", "  ", it.describeMembers()).forEach(lines::add);
+      addNotes(it, lines);
     }
   }
 }

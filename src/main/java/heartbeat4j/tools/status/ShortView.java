@@ -148,17 +148,17 @@ final class ShortView {
         String text = TextLayout.shorten(problem.text(), TEXT_CHARS_MAX);
         String others = collapsed ? " (" + omittedHint(sameCode.size() - 1) + ")" : "";
         TextLayout.wrap("  ", "    ", text + others).forEach(lines::add);
-        addNextStep(problem, lines);
+        addNextStep(problem.nextStep(), problem.nextStepParts(), lines);
       }
     }
   }
 
   /** A command that does not fit the line starts a new one, so that it can be copied. */
-  private static void addNextStep(StatusProblem problem, StringJoiner lines) {
+  static void addNextStep(String step, List<String> parts, StringJoiner lines) {
     String indent = "    next: ";
-    boolean fits = TextLayout.wrap(indent, "", problem.nextStep()).size() == 1;
-    for (String part : fits ? List.of(problem.nextStep()) : problem.nextStepParts()) {
-      if (problem.nextStep().endsWith(StatusProblem.RUN + part)) {
+    boolean fits = TextLayout.wrap(indent, "", step).size() == 1;
+    for (String part : fits ? List.of(step) : parts) {
+      if (step.endsWith(StatusProblem.RUN + part)) {
         // A shell would end the command at a line break.
         lines.add(indent + ControlCharacters.toSpaces(part));
       } else {

@@ -69,6 +69,7 @@ final class StatusBinding implements TypeAdapterFactory {
           "failures",
           "findings",
           "member_obstacles",
+          "notes",
           "required",
           "shutDown",
           "stateUnknown",

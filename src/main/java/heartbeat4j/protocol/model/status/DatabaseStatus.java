@@ -9,7 +9,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The state of a replicated database. Only {@link Member#detail} can quote a program's output.
+ * The state of a replicated database. Only {@link Member#detail} and the notes can quote a
+ * program's output.
  *
  * @param name its resource in haresources, such as {@code primary::postgresql::15/main}
  * @param summary a clause, such as "every commit is on alice and bob"
@@ -25,12 +26,17 @@ public record DatabaseStatus(
     boolean synchronous,
     Optional<Roles> record,
     List<Member> members,
-    Optional<Retention> keptLog) {
+    Optional<Retention> keptLog,
+    List<Note> notes) {
   private static final List<String> BYTE_UNITS = List.of("KiB", "MiB", "GiB", "TiB");
 
   public DatabaseStatus {
     members = List.copyOf(members);
+    notes = List.copyOf(notes);
   }
+
+  /** Something that the operator should know, but that does not affect the verdict. */
+  public record Note(String text, String nextStep) {}
 
   /**
    * The nodes that the replication record names.
@@ -152,7 +158,8 @@ public record DatabaseStatus(
         members.stream()
             .map(it -> new Member(it.node, it.role, it.state, "", it.behindBytes, it.canTakeOver))
             .toList();
-    return new DatabaseStatus(name, publicGroup, summary, synchronous, record, plain, keptLog);
+    return new DatabaseStatus(
+        name, publicGroup, summary, synchronous, record, plain, keptLog, List.of());
   }
 
   /** The role, state and lag of each node, the primary first. */

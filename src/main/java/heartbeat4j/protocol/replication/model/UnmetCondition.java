@@ -11,8 +11,10 @@ import heartbeat4j.protocol.model.status.StatusProblem;
  *     end, after {@link StatusProblem#RUN}
  */
 public record UnmetCondition(Kind kind, String cause, String remedy) {
-  /** What an unmet condition prevents, from the least to the most. Each is also a warning. */
+  /** What an unmet condition prevents, from the least to the most. */
   public enum Impact {
+    /** The status shows it without a warning. All further ones are warnings. */
+    NOTE,
     NOTHING,
     /** The node still takes over if the primary fails. */
     PLANNED_MOVE,
@@ -23,6 +25,8 @@ public record UnmetCondition(Kind kind, String cause, String remedy) {
 
   /** The names are sent to the other members: add, but never rename. */
   public enum Kind {
+    SETTINGS_DIFFER(Impact.NOTE, "%s has settings that another data node lacks"),
+    RESTART_PENDING(Impact.NOTE, "the server on %s needs a restart for changed settings"),
     COMMITS_DO_NOT_WAIT(Impact.NOTHING, "a failover from %s can lose the last seconds of commits"),
     NOT_CHECKED(Impact.NOTHING, "%s has not finished the checks of its server"),
     NOT_INSTALLED(Impact.NOTHING, "%s has no server for it"),
@@ -58,6 +62,10 @@ public record UnmetCondition(Kind kind, String cause, String remedy) {
 
     public boolean prevents(Impact action) {
       return impact.compareTo(action) >= 0;
+    }
+
+    public boolean isWarning() {
+      return impact != Impact.NOTE;
     }
 
     /** A clause that may be served without authentication. */

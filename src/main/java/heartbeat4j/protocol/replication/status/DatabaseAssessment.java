@@ -59,7 +59,8 @@ public final class DatabaseAssessment {
         facts.hasSynchronousReplica(),
         view.record().map(this::toRoles),
         view.settings().dataNodes().stream().map(this::toMember).toList(),
-        findKeptLog());
+        findKeptLog(),
+        new ReadinessFaults(facts).findNotes());
   }
 
   private Optional<DatabaseStatus.Retention> findKeptLog() {

@@ -15,11 +15,24 @@ record ReadinessFaults(DatabaseFacts facts) {
     for (NodeName node : facts.view().settings().dataNodes()) {
       // Restored data and the need for a copy have diagnoses of their own.
       if (facts.stateOf(node) != DatabaseStatus.State.NEEDS_COPY && !facts.isRestored(node)) {
-        facts.readinessOf(node).unmet().forEach(it -> found.add(diagnose(node, it)));
+        facts.readinessOf(node).unmet().stream()
+            .filter(it -> it.kind().isWarning())
+            .forEach(it -> found.add(diagnose(node, it)));
         facts.view().record().ifPresent(it -> found.addAll(compare(node, it.primary())));
       }
     }
     return found;
+  }
+
+  /** The unmet conditions that are no faults. */
+  List<DatabaseStatus.Note> findNotes() {
+    List<DatabaseStatus.Note> notes = new ArrayList<>();
+    for (NodeName node : facts.view().settings().dataNodes()) {
+      facts.readinessOf(node).unmet().stream()
+          .filter(it -> !it.kind().isWarning())
+          .forEach(it -> notes.add(new DatabaseStatus.Note(it.describe(node), it.remedy())));
+    }
+    return notes;
   }
 
   private Diagnosis diagnose(NodeName node, UnmetCondition condition) {
