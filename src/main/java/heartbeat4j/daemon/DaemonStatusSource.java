@@ -63,7 +63,8 @@ final class DaemonStatusSource implements StatusSource {
               context.configuration().groups(),
               engine.areHeartbeatsSuspended(),
               context.configuration().parameter(Directive.CLUSTER).orElse(""),
-              context.configuration().quorum().witnesses()));
+              context.configuration().quorum().witnesses(),
+              components.replication().views()));
     } catch (RuntimeException e) {
       // A request from the network must not end the daemon.
       answer.completeExceptionally(e);

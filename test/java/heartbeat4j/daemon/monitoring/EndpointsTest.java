@@ -17,9 +17,11 @@ import heartbeat4j.daemon.history.Failover;
 import heartbeat4j.daemon.history.HistoryEvent;
 import heartbeat4j.daemon.history.TimedEvent;
 import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.resource.GroupLabels;
 import heartbeat4j.protocol.model.status.StatusDocument;
 import heartbeat4j.protocol.model.step.OwnershipReason;
+import heartbeat4j.protocol.replication.model.ReplicationView;
 import heartbeat4j.protocol.replication.status.DatabaseFixture;
 import java.io.IOException;
 import java.io.InputStream;
@@ -37,6 +39,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class EndpointsTest {
   private static final String OWNER = "/owner/192.0.2.10";
+  private static final String REPLICA = "/replica/192.0.2.10";
 
   private final FakeDaemon daemon = new FakeDaemon();
   private final DurationHistogram delays = new DurationHistogram(0.001, 1);
@@ -49,6 +52,7 @@ class EndpointsTest {
     StatusDocument document = StatusFixture.healthy();
     List<DirectorView.Service> services = List.of();
     List<Failover> failovers = List.of();
+    List<ReplicationView> databases = List.of();
     int historyReadings;
     boolean silent;
     boolean stalled;
@@ -70,7 +74,9 @@ class EndpointsTest {
     }
 
     void answer() {
-      requests.getLast().complete(new NodeState(document, List.of(), silent, "web", List.of()));
+      requests
+          .getLast()
+          .complete(new NodeState(document, List.of(), silent, "web", List.of(), databases));
     }
 
     @Override
@@ -140,6 +146,34 @@ class EndpointsTest {
     assertHasLine(
         metrics, "heartbeat_database_role" + database + "node=\"bob\",role=\"primary\"} 0.0");
     assertHasLine(metrics, "heartbeat_database_lag_bytes" + database + "node=\"bob\"} 4096.0");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"alice, 503", "bob, 200", "carol, 503"})
+  void replicaEndpointPassesOnlyOnTheReplica(String node, int expected)
+      throws InterruptedException {
+    show(new DatabaseFixture().seenBy(NodeName.of(node)));
+
+    assertEquals(expected, status(REPLICA));
+  }
+
+  @Test
+  void replicaEndpointFailsWhileTheEventLoopStalls() throws InterruptedException {
+    show(new DatabaseFixture());
+    daemon.stalled = true;
+
+    assertEquals(503, status(REPLICA));
+  }
+
+  @Test
+  void replicaEndpointKnowsOnlyGroupsWithADatabase() throws InterruptedException {
+    assertEquals(404, status(REPLICA));
+    assertEquals(404, status("/replica/other"));
+  }
+
+  private void show(DatabaseFixture database) {
+    daemon.document = database.document();
+    daemon.databases = List.of(database.view());
   }
 
   @Test
@@ -304,7 +338,8 @@ class EndpointsTest {
     assertFalse(metrics.contains("hunter"), metrics);
     String view =
         PublicStatus.of(
-                new StatusSource.NodeState(daemon.document, List.of(), false, "web", List.of()))
+                new StatusSource.NodeState(
+                    daemon.document, List.of(), false, "web", List.of(), List.of()))
             .toString();
     assertTrue(view.contains("GROUP_FAILED"), view);
     assertFalse(view.contains("hunter"), view);

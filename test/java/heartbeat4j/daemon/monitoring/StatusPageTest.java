@@ -29,9 +29,9 @@ class StatusPageTest {
   private static final long START = 1_790_000_000_000L;
   private static final String NODE =
       """
-            {name:%s,type:normal,self:%s,state:active,generation:7,silentMillis:420,
-            links:[{name:eth0,state:up}]}
-            """;
+      {name:%s,type:normal,self:%s,state:active,generation:7,silentMillis:420,
+      links:[{name:eth0,state:up}]}
+      """;
 
   private final StatusEditor cluster =
       new StatusEditor()
@@ -67,9 +67,9 @@ class StatusPageTest {
         .set(
             "groups.1.resources",
             """
-                        [{text:'192.0.2.11',lastRun:'',monitor:none},
-                        {text:tomcat,lastRun:'',monitor:url},{text:postfix,lastRun:'',monitor:none}]
-                        """);
+            [{text:'192.0.2.11',lastRun:'',monitor:none},
+            {text:tomcat,lastRun:'',monitor:url},{text:postfix,lastRun:'',monitor:none}]
+            """);
 
     assertInOrder(
         text("monitors"), "192.0.2.11, tomcat (monitor: status and url), postfix (monitor: none)");
@@ -219,7 +219,7 @@ class StatusPageTest {
   private String text(String name, StatusDocument document) throws IOException {
     var state =
         new StatusSource.NodeState(
-            document, List.of(), false, "shop", List.of(NodeName.of("carol")));
+            document, List.of(), false, "shop", List.of(NodeName.of("carol")), List.of());
     var service = new DirectorView.Service("192.0.2.10:80 tcp", "rr", true, "", servers);
     String html =
         StatusPage.render(

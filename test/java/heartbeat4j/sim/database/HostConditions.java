@@ -34,6 +34,9 @@ final class HostConditions {
   /** A query holds up the replay, until it ends or the server is told to end it. */
   long replayHeldUntil;
 
+  /** The replica stays connected, but receives nothing. */
+  long receiverHeldUntil;
+
   /** A recovery that begins before this time makes no progress. */
   long recoveryHangsUntil;
 

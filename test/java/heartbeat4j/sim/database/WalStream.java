@@ -129,6 +129,7 @@ final class WalStream {
     long target = primary.flushedOffset();
     if (transferring
         || !isOpen()
+        || replica.host().lasts(replica.host().receiverHeldUntil)
         || (caughtUp && confirmed == target && replayed == replica.replayedOffset())) {
       return;
     }

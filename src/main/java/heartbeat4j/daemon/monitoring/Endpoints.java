@@ -15,7 +15,7 @@ import java.util.Optional;
 
 /** Maps a path to its response; runs on the listener's threads, never on the event loop. */
 final class Endpoints {
-  /** How outdated the answer of /health and /owner can be. */
+  /** How outdated the answer of /health, /owner and /replica can be. */
   static final Duration STATUS_AGE_MAX = Duration.ofMillis(100);
 
   /** Rendered metrics are reused for this long, as long as the event loop answers. */
@@ -25,6 +25,7 @@ final class Endpoints {
   static final Duration PAGE_AGE_MAX = Duration.ofMillis(200);
 
   private static final String OWNER = "/owner/";
+  private static final String REPLICA = "/replica/";
   private static final Response STALLED =
       Response.text(SC_SERVICE_UNAVAILABLE, "the event loop does not answer");
 
@@ -66,11 +67,16 @@ final class Endpoints {
       String group = path.substring(OWNER.length());
       return status.get().map(it -> ownerResponse(it, group)).orElse(STALLED);
     }
+    if (path.startsWith(REPLICA)) {
+      String group = path.substring(REPLICA.length());
+      return status.get().map(it -> replicaResponse(it, group)).orElse(STALLED);
+    }
     return switch (path) {
       case "/" -> pageResponse(status.get());
       case "/health" -> status.get().map(Endpoints::healthResponse).orElse(STALLED);
       case "/metrics" -> metricsResponse(status.get());
-      default -> Response.text(SC_NOT_FOUND, "use /, /metrics, /health or /owner/GROUP");
+      default ->
+          Response.text(SC_NOT_FOUND, "use /, /metrics, /health, /owner/GROUP or /replica/GROUP");
     };
   }
 
@@ -89,6 +95,17 @@ final class Endpoints {
     return status.isServing(group)
         ? Response.text(SC_OK, "owner")
         : Response.text(SC_SERVICE_UNAVAILABLE, "not the owner; state: " + group.cluster().local());
+  }
+
+  private static Response replicaResponse(PublicStatus status, String name) {
+    String group = status.findGroup(name).map(ResourceGroup::name).orElse("");
+    var databases = status.databases().stream().filter(it -> it.group().equals(group)).toList();
+    if (databases.isEmpty()) {
+      return Response.text(SC_NOT_FOUND, "no such group with a replicated database");
+    }
+    return databases.stream().allMatch(status::isServingReaders)
+        ? Response.text(SC_OK, "replica")
+        : Response.text(SC_SERVICE_UNAVAILABLE, "not a replica for readers; see ha replica");
   }
 
   private boolean isCachedResponseCurrent(Rendered last, boolean up, Duration ageMax) {

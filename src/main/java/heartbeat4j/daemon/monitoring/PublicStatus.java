@@ -35,6 +35,7 @@ import java.util.function.UnaryOperator;
  * @param operational this node has joined the cluster and sends heartbeats
  * @param groups by public name, in haresources order
  * @param databases with the public names of their groups
+ * @param currentReplicas the databases of which this node has a replica that keeps up
  * @param quorate absent in a cluster of two nodes
  * @param votes how many nodes are in contact and how many are required; empty with two nodes
  * @param refused the number of refused packets, by reason
@@ -48,6 +49,7 @@ record PublicStatus(
     List<Node> nodes,
     Map<String, ResourceGroup> groups,
     List<DatabaseStatus> databases,
+    List<String> currentReplicas,
     Optional<Boolean> quorate,
     String votes,
     List<Check> checks,
@@ -129,6 +131,10 @@ record PublicStatus(
         groups,
         document.databases().stream()
             .map(it -> it.redacted(publicNameOf(it.group(), names)))
+            .toList(),
+        state.databases().stream()
+            .filter(it -> it.currentReplica())
+            .map(it -> it.settings().database())
             .toList(),
         document.quorum().map(Status.Quorate::present),
         document.quorum().map(Status.Quorate::detail).orElse(""),
@@ -246,5 +252,13 @@ record PublicStatus(
         && quorate.orElse(true)
         && group.cluster().local().is(GroupStatus.RUNNING)
         && group.cluster().owners().equals(List.of(self));
+  }
+
+  /** Whether readers of the database should be sent to this node; standby drains them. */
+  boolean isServingReaders(DatabaseStatus database) {
+    return operational
+        && quorate.orElse(true)
+        && currentReplicas.contains(database.name())
+        && nodes.stream().noneMatch(it -> it.name().equals(self) && it.standby());
   }
 }

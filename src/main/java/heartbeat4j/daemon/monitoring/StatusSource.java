@@ -6,6 +6,7 @@ import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.status.StatusDocument;
+import heartbeat4j.protocol.replication.model.ReplicationView;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -22,7 +23,8 @@ public interface StatusSource {
       List<Group> groups,
       boolean silent,
       String clusterName,
-      List<NodeName> witnesses) {}
+      List<NodeName> witnesses,
+      List<ReplicationView> databases) {}
 
   /**
    * The recent moves in the whole cluster.

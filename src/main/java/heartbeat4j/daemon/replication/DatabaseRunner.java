@@ -274,7 +274,8 @@ final class DatabaseRunner {
                     Optional.empty(),
                     /* confirmed= */ false,
                     new TreeMap<>(),
-                    new TreeSet<>()));
+                    new TreeSet<>(),
+                    /* currentReplica= */ false));
   }
 
   /** Whether another runner could take over the file and the server now. */

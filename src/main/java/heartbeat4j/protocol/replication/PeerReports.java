@@ -4,6 +4,7 @@ import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.replication.model.KeptLog;
 import heartbeat4j.protocol.replication.model.LogPosition;
+import heartbeat4j.protocol.replication.model.ReplicaLag;
 import heartbeat4j.protocol.replication.model.ReplicationEvent;
 import heartbeat4j.protocol.replication.model.ReplicationMessage;
 import heartbeat4j.protocol.replication.model.ReplicationRecord;
@@ -68,6 +69,12 @@ final class PeerReports {
     return Optional.ofNullable(byMember.get(member))
         .map(it -> it.report().secured())
         .orElse(LogPosition.NONE);
+  }
+
+  Optional<ReplicaLag> lagOf(NodeName replica, NodeName primary) {
+    return Optional.ofNullable(byMember.get(primary))
+        .flatMap(
+            it -> it.report().lags().stream().filter(lag -> lag.node().equals(replica)).findAny());
   }
 
   ServerReadiness readinessOf(NodeName member) {

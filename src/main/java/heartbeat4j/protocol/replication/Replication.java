@@ -49,6 +49,7 @@ public final class Replication {
   private final OwnReport report;
   private final StopDelay stopDelay;
   private final UpstreamGuard upstreamGuard;
+  private final ReplicaProgress progress = new ReplicaProgress();
   private final SortedMap<NodeName, Moment> incompleteSince = new TreeMap<>();
   private Moment distrustAt = Moment.LONG_AGO;
   private Optional<Active> active = Optional.empty();
@@ -105,6 +106,7 @@ public final class Replication {
       retention.advance(now);
     }
     report.update(now, supervisor, keeper);
+    progress.update(now, context, report.latest().orElseThrow());
     return context.takeActions();
   }
 
@@ -383,6 +385,7 @@ public final class Replication {
         register.bestKnown(),
         register.chosen().isPresent(),
         reports,
-        incomplete);
+        incomplete,
+        progress.keepsUp());
   }
 }

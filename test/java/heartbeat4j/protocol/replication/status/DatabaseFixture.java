@@ -204,7 +204,7 @@ public final class DatabaseFixture {
         && conditions.get(node) != ServerCondition.NEEDS_COPY;
   }
 
-  private ReplicationView view() {
+  public ReplicationView view() {
     SortedMap<NodeName, Report> reports = new TreeMap<>();
     conditions.keySet().forEach(it -> reports.put(it, reportOf(it)));
     var record =
@@ -230,7 +230,8 @@ public final class DatabaseFixture {
         Optional.of(record).filter(_ -> !blank.contains(self)),
         confirmed && !blank.contains(self),
         reports,
-        incomplete);
+        incomplete,
+        conditions.get(self) == ServerCondition.STREAMING);
   }
 
   private Report reportOf(NodeName node) {

@@ -17,13 +17,15 @@ import java.util.TreeSet;
  * @param incomplete the reporting members whose copy has, for some seconds, been missing, older, or
  *     not among the voters. While the voters are changing or include a removed member, that is
  *     every reporting member.
+ * @param currentReplica its own server streams from the primary and keeps up
  */
 public record ReplicationView(
     ReplicationSettings settings,
     Optional<ReplicationRecord> record,
     boolean confirmed,
     SortedMap<NodeName, ReplicationMessage.Report> reports,
-    SortedSet<NodeName> incomplete) {
+    SortedSet<NodeName> incomplete,
+    boolean currentReplica) {
   public ReplicationView {
     reports = Collections.unmodifiableSortedMap(new TreeMap<>(reports));
     incomplete = Collections.unmodifiableSortedSet(new TreeSet<>(incomplete));
