@@ -2,6 +2,7 @@ package heartbeat4j.config.hacf;
 
 import static heartbeat4j.config.TestConfig.assertAccepted;
 import static heartbeat4j.config.TestConfig.errors;
+import static heartbeat4j.config.TestConfig.notes;
 import static heartbeat4j.config.TestConfig.warnings;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -72,6 +73,17 @@ class ReplicationParserTest {
     assertEquals(List.of(database(true, 3, true, "eth0")), accept("").databases());
     assertEquals(List.of(), warnings(check(MONITORED, GROUP)));
     assertTrue(ResourceIdentity.isService(Resource.parse(RESOURCE)));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"nginx DB, 1", "DB nginx, 0", "iscsi srv.mount DB, 0"})
+  void serviceThatBelongsToTheRightOfTheDatabaseGetsANote(String resources, int expected) {
+    ConfigResult result =
+        check(MONITORED, "alice 198.51.100.50 " + resources.replace("DB", RESOURCE));
+
+    assertEquals(
+        expected,
+        notes(result).stream().filter(it -> it.contains("to the left of the database")).count());
   }
 
   @Test

@@ -34,6 +34,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code ha replica init} on alice, with the witness carol; then ha apply and ha node. */
 class ReplicaInitTest {
@@ -254,6 +256,39 @@ class ReplicaInitTest {
         bob.read("haresources")
             .endsWith(first + second + " " + RESOURCE + "  # shop\nbob 198.51.100.102\n"),
         bob.read("haresources"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "192.0.2.1 DB",
+    "192.0.2.1 DB nginx pgbouncer",
+    "192.0.2.1 SendArp::192.0.2.1/eth0 DB nginx MailTo::root",
+    "192.0.2.1 drbddisk::r0 LVM::vg Filesystem::/dev/vg/a::/srv::ext4 srv-b.mount DB shop",
+    "OCF::awsvip::a 192.0.2.1 floatip::b OCF::awseip::c IProute::default DB shop",
+    "192.0.2.1 nginx IPv6addr::2001:db8::1/64 DB shop",
+    "192.0.2.1 primary::postgresql::15/other DB shop",
+    "nginx DB shop"
+  })
+  void databaseComesAfterAddressesAndDisksAndBeforeServices(String expected) {
+    List<String> resources = List.of(expected.replace(" DB", "").split(" "));
+    var line =
+        new NodeReplication.Line(resources.getFirst(), Optional.empty(), resources, List.of());
+    var group =
+        new DatabaseGroup(new NodeReplication.Layout(List.of(line), true, 3000), line, DATABASE);
+
+    assertEquals(
+        "alice " + expected.replace("DB", RESOURCE) + " # shop\n",
+        group.addTo("alice " + String.join(" ", resources) + " # shop\n"));
+  }
+
+  @Test
+  void stepsShowTheNewLineAndEachServiceThatStaysToTheLeft() {
+    editEverywhere("haresources", GROUP, GROUP + " nginx 198.51.100.101 shop::s3cr3t-Value");
+
+    cluster.run("alice", it -> new ReplicaInit(it, DATABASE, Optional.empty(), true).run());
+
+    assertPrinted("becomes: " + GROUP + " nginx 198.51.100.101 " + RESOURCE + " shop::***");
+    assertPrinted("warning: nginx is to the left of the database");
   }
 
   @Test

@@ -10,6 +10,7 @@ import heartbeat4j.config.model.HostFacts;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.Resource;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -91,6 +92,10 @@ final class DatabaseChecks {
       if (draft.mayRunHere(group)) {
         warnIfStartedAtBoot(place, database);
       }
+      List<Resource> left = group.resources().subList(0, group.resources().indexOf(resource));
+      DatabaseResource.describeMisplaced(
+              left.subList(DatabaseResource.positionIn(left), left.size()))
+          .forEach(it -> place.note("%s", it));
       draft.replication.addDatabase(place, group, resource);
     }
   }

@@ -3,6 +3,8 @@ package heartbeat4j.tools.cluster;
 import static heartbeat4j.tools.cluster.DataNodeCheck.refusal;
 
 import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.config.model.DatabaseResource;
+import heartbeat4j.config.secrets.MessageMasker;
 import heartbeat4j.config.syntax.PlainText;
 import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.model.status.GroupStatus;
@@ -11,6 +13,7 @@ import heartbeat4j.tools.agent.DaemonView;
 import heartbeat4j.tools.agent.NodeReplication.Layout;
 import heartbeat4j.tools.agent.NodeReplication.Line;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.MatchResult;
@@ -96,24 +99,38 @@ record DatabaseGroup(Layout layout, Line line, PostgresqlName database) {
     }
   }
 
-  /** Appends the database to its line, before any comment, unless the line has it. */
+  /** The resources that stay to the left of the new database. */
+  List<Resource> predecessors() {
+    List<Resource> resources = line.resources().stream().map(Resource::parse).toList();
+    return resources.subList(0, DatabaseResource.positionIn(resources));
+  }
+
+  /** The new line, without the arguments that could be passwords. */
+  String describeNewLine() {
+    List<String> words = new ArrayList<>(line.resources());
+    words.add(predecessors().size(), database.resource());
+    return MessageMasker.maskByContext(ConfigText.printable(String.join(" ", words)));
+  }
+
+  /** Inserts the database into its line, unless the line has it. */
   String addTo(String haresources) {
     if (line.resources().contains(database.resource())) {
       return haresources;
     }
     String text = PlainText.normalize(haresources);
     int remaining = layout.lines().indexOf(line);
-    int end = -1;
+    List<Integer> wordEnds = new ArrayList<>();
     for (MatchResult token : TOKEN.matcher(text).results().toList()) {
       if (token.group(2) != null) {
-        end = token.end();
-      } else if (token.group(1) != null && end >= 0) {
+        wordEnds.add(token.end());
+      } else if (token.group(1) != null && !wordEnds.isEmpty()) {
         if (remaining-- == 0) {
           break;
         }
-        end = -1;
+        wordEnds.clear();
       }
     }
+    int end = wordEnds.reversed().get(line.resources().size() - predecessors().size());
     return text.substring(0, end) + " " + database.resource() + text.substring(end);
   }
 }

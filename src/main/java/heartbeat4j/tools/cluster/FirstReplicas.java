@@ -3,6 +3,7 @@ package heartbeat4j.tools.cluster;
 import static heartbeat4j.tools.cluster.DataNodeCheck.refusal;
 
 import heartbeat4j.config.ConfigFiles;
+import heartbeat4j.config.model.DatabaseResource;
 import heartbeat4j.protocol.replication.model.DatabaseState.Data;
 import heartbeat4j.protocol.replication.model.DriverOperation;
 import heartbeat4j.tools.agent.NodeReplication;
@@ -226,6 +227,9 @@ record FirstReplicas(
         members,
         "add %s to group %s, with a monitor; the database keeps running"
             .formatted(resource(), group.name()));
+    coordinator.print("    the group becomes: " + group.describeNewLine());
+    DatabaseResource.describeMisplaced(group.predecessors())
+        .forEach(it -> coordinator.print("warning: " + it));
     steps.printWarnings();
   }
 
