@@ -44,6 +44,7 @@ class PagesTest {
           "operations-and-maintenance.md",
           "postgresql-backups.md",
           "postgresql-on-drbd.md",
+          "postgresql-operations.md",
           "postgresql-replication.md",
           "services.md",
           "specification/commands.md",
@@ -64,7 +65,9 @@ class PagesTest {
           "add-change-or-remove-a-service",
           "services",
           "back-up-and-restore-a-replicated-database",
-          "postgresql-backups");
+          "postgresql-backups",
+          "operate-a-replicated-database",
+          "postgresql-operations");
 
   private static final Pattern BLOCK =
       Pattern.compile("^```(.*)\n((?s:.*?))^```$", Pattern.MULTILINE);

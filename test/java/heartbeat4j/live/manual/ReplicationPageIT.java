@@ -30,7 +30,7 @@ class ReplicationPageIT {
   private static final String START_TIME = "select pg_postmaster_start_time()";
 
   @Test
-  void recipeLeadsToAFailoverAndBackToASingleServer() throws IOException {
+  void recipeLeadsToAFailoverAndBack() throws IOException {
     ManualPage page = ManualPage.read(PAGE);
     try (DatabaseLab hosts = DatabaseLab.withPackages(Carol.WITNESS)) {
       Guide.of(page.before(SETUP), hosts.lab).follow();

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** Lets each data node install Debian's PostgreSQL package without changing this machine. */
-final class ServerPackages {
+public final class ServerPackages {
   private static final String PACKAGE = "postgresql-" + DatabaseLab.VERSION;
   private static final String DOWNLOADS =
       Path.of("target", PACKAGE + "-packages").toAbsolutePath().toString();
@@ -60,7 +60,7 @@ final class ServerPackages {
   private ServerPackages() {}
 
   /** Downloads the packages unless an earlier run has, and mounts the private directories. */
-  static void prepare(DatabaseLab cluster) {
+  public static void prepare(DatabaseLab cluster) {
     Shell.run(List.of("sh", "-ec", DOWNLOAD, DOWNLOADS, PACKAGE)).mustSucceed();
     cluster.runAtEachBoot(
         host -> {
@@ -73,7 +73,7 @@ final class ServerPackages {
    * Installs the version that the host does not have, so upgrades and downgrades alternate. If
    * Debian offers only the installed version, this reinstalls it. Returns both versions as text.
    */
-  static String installOtherVersion(LabHost host) {
+  public static String installOtherVersion(LabHost host) {
     return host.run("sh", "-ec", INSTALL, DOWNLOADS, PACKAGE, PRIVATE_DIRECTORIES)
         .mustSucceed()
         .line();
