@@ -7,7 +7,7 @@ function _heartbeat_status() {
   ha status --json 2>/dev/null | grep -oE "$1"
 }
 
-# The groups, their labels, and the services that only one group has.
+# The groups, their labels, the databases, and the services that only one group has.
 function _heartbeat_groups() {
   _heartbeat_status '"name":"[^"]*",("label":"[^"]*",)?"preferred"|"text":"[^"]*","lastRun"' |
     awk -F '"' '
@@ -15,6 +15,11 @@ function _heartbeat_groups() {
       $2 == "name" { group = $4; offer(group); if ($6 == "label") offer($8) }
       $2 == "text" {
         script = $4
+        if (sub(/^primary::postgresql::/, "", script)) {
+          offer(script)
+          script = "postgresql::" script
+          offer(script)
+        }
         sub(/::.*/, "", script)
         if (script !~ /^([0-9]+\.|IP(v6)?addr2?$|OCF$)/ && !seen[group, script]++) groups[script]++
       }

@@ -90,7 +90,8 @@ class ReplicationParserTest {
   void directiveSetsTheOptions() {
     assertEquals(
         List.of(database(false, 7, false, "eth1")),
-        accept("replication primary alone=no timeout=7s rewind=no interface=eth1").databases());
+        accept("replication postgresql::15/main alone=no timeout=7s rewind=no interface=eth1")
+            .databases());
   }
 
   @Test

@@ -206,8 +206,8 @@ class StatusPageTest {
     assertInOrder(
         text("database", database.document()),
         "the replica bob needs a full copy of the data",
-        "Next: run ha replica copy primary::postgresql::15/main on bob",
-        "Databases primary::postgresql::15/main only alice has the commits since 10:12:31",
+        "Next: run ha replica copy postgresql::15/main on bob",
+        "Databases postgresql::15/main only alice has the commits since 10:12:31",
         "alice primary running - -",
         "bob replica needs copy - no");
   }

@@ -1,7 +1,7 @@
 package heartbeat4j.live.replication;
 
 import static heartbeat4j.live.replication.DatabaseLab.CONFIG_DIRECTORY;
-import static heartbeat4j.live.replication.DatabaseLab.RESOURCE;
+import static heartbeat4j.live.replication.DatabaseLab.DATABASE;
 import static heartbeat4j.live.replication.DatabaseLab.VIP;
 import static heartbeat4j.live.replication.DatabaseLab.sh;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -32,7 +32,7 @@ class DatabaseOutagesIT extends SharedDatabaseLab {
       awaitOutput(
           host,
           "ha replica",
-          RESOURCE + ": every commit is on " + primary + " and " + replica,
+          DATABASE + ": every commit is on " + primary + " and " + replica,
           primary + " primary running - -",
           replica + " synchronous replica streaming");
     }

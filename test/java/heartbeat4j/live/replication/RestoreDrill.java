@@ -1,7 +1,7 @@
 package heartbeat4j.live.replication;
 
+import static heartbeat4j.live.replication.DatabaseLab.DATABASE;
 import static heartbeat4j.live.replication.DatabaseLab.DATA_DIRECTORY;
-import static heartbeat4j.live.replication.DatabaseLab.RESOURCE;
 import static heartbeat4j.live.replication.DatabaseLab.VERSION;
 import static heartbeat4j.live.replication.DatabaseLab.VIP;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -167,8 +167,8 @@ final class RestoreDrill {
   private void requireNothingDiscarded(LabHost host) throws InterruptedException {
     client.assertNoneMissing();
     assertFalse(host.holds(VIP), "the restored node serves");
-    String keep = "run ha replica accept-loss %s on %s".formatted(RESOURCE, host.name());
-    String discard = "run ha replica copy %s on %s".formatted(RESOURCE, host.name());
+    String keep = "run ha replica accept-loss %s on %s".formatted(DATABASE, host.name());
+    String discard = "run ha replica copy %s on %s".formatted(DATABASE, host.name());
     cluster.await(
         "the status names both commands",
         () -> {

@@ -238,7 +238,7 @@ abstract class SharedDatabaseLab {
   void copyTo(LabHost host) {
     awaitOutput(host, "ha status --json", "replica_needs_copy");
     awaitOutput(
-        host, "ha status", "ha replica copy " + DatabaseLab.RESOURCE + " on " + host.name());
+        host, "ha status", "ha replica copy " + DatabaseLab.DATABASE + " on " + host.name());
     assertOutput(host, "ha replica copy --yes", 0, "The copy is complete");
   }
 

@@ -1,6 +1,6 @@
 package heartbeat4j.live.replication;
 
-import static heartbeat4j.live.replication.DatabaseLab.RESOURCE;
+import static heartbeat4j.live.replication.DatabaseLab.DATABASE;
 import static heartbeat4j.live.replication.DatabaseLab.VIP;
 import static heartbeat4j.live.replication.DatabaseLab.localSql;
 import static heartbeat4j.live.replication.DatabaseLab.sh;
@@ -101,7 +101,7 @@ class StaleDataIT extends SharedDatabaseLab {
         "CRITICAL",
         "only " + primary.name() + " has the commits since",
         "start " + primary.name(),
-        "ha replica accept-loss " + RESOURCE + " on " + replica.name());
+        "ha replica accept-loss " + DATABASE + " on " + replica.name());
   }
 
   private void assertNothingStarts(LabHost replica, Duration time) {

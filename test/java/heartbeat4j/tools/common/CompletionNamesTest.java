@@ -34,6 +34,16 @@ class CompletionNamesTest {
   }
 
   @Test
+  void databaseIsOfferedByItsShortNames() throws IOException {
+    StatusEditor status =
+        new StatusEditor().group("primary", "192.0.2.10 primary::postgresql::15/main");
+
+    assertEquals(
+        List.of("15/main", "192.0.2.10", "postgresql", "postgresql::15/main"),
+        complete("_heartbeat_groups", status.document()));
+  }
+
+  @Test
   void witnessIsNoTargetOfAMove() throws IOException {
     StatusDocument status = new StatusEditor().set("nodes.0.witness", "true").document();
 

@@ -35,7 +35,7 @@ class PlanViewTest {
     assertEquals(
         List.of(
             "Databases:",
-            "  primary::postgresql::15/main: only alice has the commits since 10:12:31",
+            "  postgresql::15/main: only alice has the commits since 10:12:31",
             "  bob may lack commits, so it cannot become primary"),
         lines.subList(lines.size() - 3, lines.size()));
   }

@@ -51,7 +51,7 @@ class RepairCommandTest {
     assertEquals(List.of(new ControlRequest.AcceptLoss(NAME, DatabaseFixture.VERSION)), requests);
     assertEquals(
         """
-        primary::postgresql::15/main: only alice has the commits since 10:12:31, and it is dead
+        postgresql::15/main: only alice has the commits since 10:12:31, and it is dead
 
         This makes the data on bob the database.
         bob has been stale since %s, or longer.
@@ -128,7 +128,7 @@ class RepairCommandTest {
     assertEquals(new ControlRequest.CopyDatabase(NAME), requests.getFirst());
     assertEquals(
         """
-        This stops the server of primary::postgresql::15/main on bob,
+        This stops the server of postgresql::15/main on bob,
         and replaces its data by a copy from alice.
         The present data directory is kept under another name, so the disk must hold both.
         The copy is running. It continues if this command is interrupted.
@@ -165,12 +165,21 @@ class RepairCommandTest {
         new CopyCommand(),
         cluster.seenBy(CAROL).document(),
         "",
-        "carol keeps no data of " + NAME + "; run this on a node that may run its group");
+        "carol keeps no data of postgresql::15/main; run this on a node that may run its group");
   }
 
   @ParameterizedTest
   @ValueSource(
-      strings = {NAME, "primary", "primary::postgresql", "postgresql::15/main", "192.0.2.10", "db"})
+      strings = {
+        NAME,
+        "primary",
+        "primary::postgresql",
+        "postgresql",
+        "15/main",
+        "postgresql::15/main",
+        "192.0.2.10",
+        "db"
+      })
   void databaseIsFoundByItsResourceOrItsGroup(String name) {
     answer();
     var labels = new GroupLabels(new TreeMap<>(Map.of("192.0.2.10", "db")));
@@ -194,11 +203,12 @@ class RepairCommandTest {
             Optional.empty(),
             List.of());
     StatusDocument two = one.withDatabases(List.of(one.databases().getFirst(), other), List.of());
-    String both = "; name one of " + NAME + ", " + otherName;
+    String both = "; name one of postgresql::15/main, postgresql::15/main2";
 
     assertFailsUnsent(new CopyCommand(), StatusFixture.healthy(), "", DatabaseView.NO_DATABASE);
     assertFailsUnsent(new CopyCommand(), two, "prim", "prim matches no database" + both);
     assertFailsUnsent(new CopyCommand(), two, "", "there are several databases" + both);
+    assertFailsUnsent(new CopyCommand(), two, "postgresql", "there are several databases" + both);
     assertFailsUnsent(new CopyCommand(), two, "primary", "there are several databases" + both);
   }
 

@@ -27,7 +27,7 @@ class DatabaseViewTest {
 
     assertEquals(
         """
-        primary::postgresql::15/main: every commit is on alice and bob
+        postgresql::15/main: every commit is on alice and bob
 
         NODE   ROLE                 STATE      BEHIND   CAN TAKE OVER
         alice  primary              running    -        -
@@ -55,8 +55,7 @@ class DatabaseViewTest {
 
     assertEquals(
         """
-        primary::postgresql::15/main: only alice has the commits since 10:12:31, and it
-          is dead
+        postgresql::15/main: only alice has the commits since 10:12:31, and it is dead
 
         NODE   ROLE     STATE          BEHIND   CAN TAKE OVER
         alice  primary  offline        -        no
@@ -66,7 +65,7 @@ class DatabaseViewTest {
           group 192.0.2.10 runs nowhere: only alice has the commits since 10:12:31, and
             it is dead
             next: start alice; to give those commits up, run
-              ha replica accept-loss primary::postgresql::15/main on bob
+              ha replica accept-loss postgresql::15/main on bob
         """,
         output.toString());
   }
@@ -99,7 +98,7 @@ class DatabaseViewTest {
         text + "\n",
         """
 
-        database primary::postgresql::15/main
+        database postgresql::15/main
           primary alice (running), synchronous replica bob (streaming, 0 B behind)
         """);
   }
@@ -118,11 +117,11 @@ class DatabaseViewTest {
     assertContains(
         new ExplainView(status, List.of()).explainAll().orElseThrow(),
         """
-          database      primary::postgresql::15/main: only alice has the commits since \
+          database      postgresql::15/main: only alice has the commits since \
         10:12:31, and it is dead
                         bob may lack commits, so it cannot become primary
           next          start alice; to give those commits up, run ha replica accept-loss \
-        primary::postgresql::15/main on bob
+        postgresql::15/main on bob
         """);
   }
 

@@ -59,7 +59,7 @@ public final class HealthTargets {
       byName.put(group.name().text(), groupTarget);
       for (Resource resource : group.resources()) {
         Target resourceTarget = new Target(group, Optional.of(resource));
-        Stream.of(resource.text(), resource.script())
+        Stream.of(resource.text(), resource.script(), Resource.shortenDatabases(resource.text()))
             .distinct()
             .forEach(
                 reference ->

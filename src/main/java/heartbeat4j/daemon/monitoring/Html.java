@@ -1,5 +1,7 @@
 package heartbeat4j.daemon.monitoring;
 
+import heartbeat4j.protocol.model.resource.Resource;
+
 /** Builds HTML from constant markup and escaped values. */
 final class Html {
   /** A longer value is truncated, which bounds the size of the page. */
@@ -13,7 +15,7 @@ final class Html {
     for (Object value : values) {
       int at = markup.indexOf("{}", from);
       out.append(markup, from, at);
-      appendEscaped(value.toString());
+      appendEscaped(Resource.shortenDatabases(value.toString()));
       from = at + 2;
     }
     out.append(markup, from, markup.length());

@@ -184,7 +184,9 @@ record PublicStatus(
 
   /** The public name and, for a service or a monitored resource, how it is monitored. */
   private static String describeResource(Resource resource, GroupView group) {
-    return PublicNames.ofResource(resource)
+    return (resource.isDatabaseCalled("postgresql")
+            ? resource.text()
+            : PublicNames.ofResource(resource))
         + group.resources().stream()
             .filter(it -> it.text().equals(resource.text()))
             .findFirst()

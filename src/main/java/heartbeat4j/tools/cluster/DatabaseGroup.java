@@ -49,7 +49,11 @@ record DatabaseGroup(Layout layout, Line line, PostgresqlName database) {
     return line.group().equals(typed)
         || line.label().equals(Optional.of(typed))
         || line.resources().stream()
-            .anyMatch(it -> it.equals(typed) || Resource.parse(it).publicName().equals(typed));
+            .map(Resource::parse)
+            .anyMatch(
+                it ->
+                    List.of(it.text(), it.publicName()).contains(typed)
+                        || it.isDatabaseCalled(typed));
   }
 
   private static String nameOf(Line line) {

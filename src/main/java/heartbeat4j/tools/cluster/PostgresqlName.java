@@ -8,9 +8,9 @@ import java.util.regex.Pattern;
 /** A PostgreSQL cluster in Debian's layout, in the spellings that the commands need. */
 record PostgresqlName(int version, String cluster) {
   private static final Pattern NAME =
-      Pattern.compile("(?:primary::)?postgresql::([1-9]\\d{0,2})/(\\w[\\w.-]*)");
+      Pattern.compile("(?:(?:primary::)?postgresql::)?([1-9]\\d{0,2})/(\\w[\\w.-]*)");
 
-  /** Accepts the resource, also without its prefix {@code primary::}. */
+  /** Accepts the resource, also without {@code primary::} or {@code primary::postgresql::}. */
   static Optional<PostgresqlName> parse(String text) {
     Matcher name = NAME.matcher(text);
     return name.matches()

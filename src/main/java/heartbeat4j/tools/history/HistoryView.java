@@ -6,6 +6,7 @@ import heartbeat4j.daemon.history.HistoryEvent;
 import heartbeat4j.daemon.history.HistoryReport;
 import heartbeat4j.daemon.history.TimedEvent;
 import heartbeat4j.protocol.model.resource.GroupLabels;
+import heartbeat4j.protocol.model.resource.Resource;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -53,10 +54,11 @@ public final class HistoryView {
   }
 
   private static String describe(HistoryEvent event, GroupLabels labels) {
-    return event
-        .withGroup(labels.displayName(event.group()))
-        .withDetail(labels.applyTo(event.detail()))
-        .describe();
+    return Resource.shortenDatabases(
+        event
+            .withGroup(labels.displayName(event.group()))
+            .withDetail(labels.applyTo(event.detail()))
+            .describe());
   }
 
   private static List<TimedEvent> eventsWithOutageStarts(HistoryReport report) {

@@ -48,7 +48,9 @@ final class PlanView {
     addSection(lines, "Needs a restart", needsRestart);
     addSection(lines, "Assumptions", plan.assumptions());
     // Names come from configuration files, and must not control the terminal.
-    return lines.stream().map(labels::applyTo).map(it -> it.replaceAll("\\p{Cc}", "?")).toList();
+    return lines.stream()
+        .map(it -> Resource.shortenDatabases(labels.applyTo(it)).replaceAll("\\p{Cc}", "?"))
+        .toList();
   }
 
   private static String describeChange(Change change) {

@@ -4,6 +4,7 @@ import heartbeat4j.daemon.control.ControlRequest;
 import heartbeat4j.daemon.control.ControlResult;
 import heartbeat4j.daemon.control.DaemonEndpoint;
 import heartbeat4j.daemon.control.status.StatusJson;
+import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.model.status.DatabaseStatus;
 import heartbeat4j.protocol.model.status.StatusDocument;
 import heartbeat4j.tools.common.ExitCode;
@@ -68,9 +69,7 @@ record RepairDialog(
                 .formatted(status.self(), database.name()));
   }
 
-  /**
-   * As for a monitor, the name may omit the last arguments; as for init, it may omit the script.
-   */
+  /** As for a monitor, the name may also omit the last arguments. */
   private static List<DatabaseStatus> findMatches(StatusDocument status, String name) {
     List<DatabaseStatus> named =
         status.databases().stream()
@@ -78,7 +77,7 @@ record RepairDialog(
                 it ->
                     name.isEmpty()
                         || (it.name() + "::").startsWith(name + "::")
-                        || it.name().endsWith("::" + name))
+                        || Resource.parse(it.name()).isDatabaseCalled(name))
             .toList();
     return named.isEmpty()
         ? status.findGroup(name).map(it -> status.databasesOf(it.name())).orElse(named)
@@ -101,7 +100,7 @@ record RepairDialog(
   }
 
   void print(String line) {
-    out.println(line);
+    out.println(Resource.shortenDatabases(line));
     out.flush();
   }
 
@@ -111,7 +110,7 @@ record RepairDialog(
   }
 
   private void printError(String reason) {
-    err.println("ha: " + reason);
+    err.println("ha: " + Resource.shortenDatabases(reason));
     err.flush();
   }
 }

@@ -1,5 +1,6 @@
 package heartbeat4j.tools.status;
 
+import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.model.status.DatabaseStatus;
 import heartbeat4j.protocol.model.status.GroupStatus;
 import heartbeat4j.protocol.model.status.HealthCheckStatus;
@@ -83,7 +84,7 @@ record Cell(String text, Optional<String> colour) {
       case Cell cell -> cell;
       case OpenEnum<?> state -> new Cell(state.text(), state.constant().flatMap(Cell::colourOf));
       case Enum<?> state -> new Cell(OpenEnum.textOf(state), colourOf(state));
-      default -> new Cell(value.toString(), Optional.empty());
+      default -> new Cell(Resource.shortenDatabases(value.toString()), Optional.empty());
     };
   }
 

@@ -91,7 +91,7 @@ public final class DatabaseView {
       lines.add("");
     }
     for (DatabaseStatus it : document.databases()) {
-      lines.add("database " + it.name());
+      TextLayout.wrap("", "  ", "database " + it.name()).forEach(lines::add);
       TextLayout.wrap("  ", "  ", it.describeMembers()).forEach(lines::add);
       addNotes(it, lines);
     }

@@ -1,5 +1,6 @@
 package heartbeat4j.tools.status;
 
+import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.model.status.DatabaseStatus;
 import heartbeat4j.protocol.model.status.Status;
 import heartbeat4j.protocol.model.status.StatusDocument;
@@ -72,7 +73,7 @@ record ExplainView(StatusDocument document, List<String> scriptErrors) {
             observed -> addObserverDetails(group, observed, lines),
             () -> addDaemonDetails(group, lines));
     addDecisions(lines, decision -> isRelevantToGroup(textWithReason(decision), group));
-    return lines.toString();
+    return Resource.shortenDatabases(lines.toString());
   }
 
   private void addObserverDetails(

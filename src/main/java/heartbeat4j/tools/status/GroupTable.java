@@ -4,7 +4,6 @@ import heartbeat4j.daemon.control.status.AgeFormat;
 import heartbeat4j.protocol.model.resource.AddressArgument;
 import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.model.status.StatusDocument.GroupView;
-import heartbeat4j.protocol.model.status.StatusDocument.ResourceView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
@@ -45,13 +44,13 @@ final class GroupTable {
    * resource are in the group's name, unless it has a label.
    */
   private static String formatResources(GroupView group, int width) {
-    List<String> texts =
-        new ArrayList<>(group.resources().stream().map(ResourceView::text).toList());
+    List<String> texts = new ArrayList<>();
+    group.resources().forEach(it -> texts.add(Resource.shortenDatabases(it.text())));
     if (texts.isEmpty()) {
       return "-";
     }
     List<String> scripts =
-        new ArrayList<>(group.resources().stream().map(ResourceView::script).toList());
+        new ArrayList<>(texts.stream().map(it -> Resource.parse(it).script()).toList());
     if (group.label().isEmpty()) {
       texts.set(0, scripts.getFirst());
     } else {

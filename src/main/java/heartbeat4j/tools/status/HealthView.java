@@ -86,7 +86,8 @@ final class HealthView {
   static List<String> linesForGroup(StatusDocument document, String group) {
     List<String> lines = new ArrayList<>();
     for (HealthCheckStatus check : document.checks()) {
-      if (check.appliesTo(group)) {
+      // The lines about a database say more than its generated check does while that passes.
+      if (check.appliesTo(group) && (check.isFailing() || !check.name().startsWith("replica:"))) {
         String consequence = check.isFailing() ? describeConsequence(check) : "";
         lines.add(
             "  check         %s is %s: %s%s"

@@ -1,6 +1,7 @@
 package heartbeat4j.tools.status;
 
 import heartbeat4j.protocol.model.ControlCharacters;
+import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.model.status.LinkStatus;
 import heartbeat4j.protocol.model.status.OpenEnum;
 import heartbeat4j.protocol.model.status.StatusDocument;
@@ -62,7 +63,7 @@ public record StatusView(StatusDocument document, boolean coloured) {
     addDecisions(lines);
     addDroppedPackets(lines);
     addProblems(lines);
-    return lines.toString();
+    return Resource.shortenDatabases(lines.toString());
   }
 
   /** Adds the tie-breaker state, this node's health and what it is waiting for. */

@@ -1,6 +1,7 @@
 package heartbeat4j.tools.status;
 
 import heartbeat4j.protocol.model.ControlCharacters;
+import heartbeat4j.protocol.model.resource.Resource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.StringTokenizer;
@@ -27,8 +28,8 @@ final class TextLayout {
     List<String> lines = new ArrayList<>();
     StringBuilder line = new StringBuilder(firstIndent);
     boolean empty = true;
-    for (StringTokenizer words = new StringTokenizer(ControlCharacters.toSpaces(text));
-        words.hasMoreTokens(); ) {
+    String plain = Resource.shortenDatabases(ControlCharacters.toSpaces(text));
+    for (StringTokenizer words = new StringTokenizer(plain); words.hasMoreTokens(); ) {
       String word = words.nextToken();
       if (!empty && line.length() + 1 + word.length() > WIDTH) {
         lines.add(line.toString());

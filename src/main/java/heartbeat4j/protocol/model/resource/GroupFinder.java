@@ -23,6 +23,7 @@ public final class GroupFinder {
         groups,
         it ->
             it.script().equals(name)
+                || it.isDatabaseCalled(name)
                 || it.key().what().equals(asResource)
                 || it.key().what().equals(asIpv6));
   }

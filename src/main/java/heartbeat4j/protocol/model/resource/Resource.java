@@ -58,6 +58,18 @@ public record Resource(String text, String script, List<String> arguments, Resou
         : key.what();
   }
 
+  /**
+   * Whether it is a replicated database, and the name is one part or both of postgresql::15/main.
+   */
+  public boolean isDatabaseCalled(String name) {
+    return text.startsWith("primary::postgresql::") && (text + "::").contains("::" + name + "::");
+  }
+
+  /** Spells the replicated databases in a text for people as {@code ha replica init} does. */
+  public static String shortenDatabases(String text) {
+    return text.replace("primary::postgresql::", "postgresql::");
+  }
+
   @Override
   public String toString() {
     return text;

@@ -344,11 +344,6 @@ public record StatusDocument(
                       ? it
                       : "status and " + it);
     }
-
-    /** The name of its script, without the arguments. */
-    public String script() {
-      return Resource.parse(text).script();
-    }
   }
 
   /** A past decision with its age and reason; see {@link Status.Decision}. */
