@@ -16,6 +16,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Replaces the data by a copy of a source, and keeps the former data under another name. */
 final class DataCopy {
@@ -59,23 +60,30 @@ final class DataCopy {
     removeStaging();
     createParent();
     requireSpace(source);
+    HostFiles hostFiles = HostFiles.of(cluster);
+    hostFiles.unlock(/* forRewind= */ false);
     try {
       fetch(source);
       // A volume may have been mounted, or the server started by hand, in the meantime.
       requireSupportedLayout();
       control.removeLeftovers(cluster);
+      if (cluster.owns(cluster.dataDirectory()) && !cluster.systemId().equals(source.systemId())) {
+        hostFiles.mergeSettingsInto(staging);
+      }
     } catch (IOException e) {
       throw discardStaging(e);
     }
     String formerLog =
         DiskLayout.logOf(cluster.dataDirectory()).map(it -> ", and its log in " + it).orElse("");
-    Optional<Path> former = swap();
+    Optional<Path> former = swap(hostFiles);
+    List<String> kept = hostFiles.putBack();
     new DataIdentity(cluster).setTrusted(true);
     cluster.removeRewindMarker();
     new ManagedSettings(cluster).follow(source.address(), self);
     new ReplicaTimeline(cluster.reloaded()).clear();
-    return new Outcome.Done(
-        former.map(it -> "the former data is kept in " + it + formerLog).orElse(""));
+    List<String> remarks = new ArrayList<>(describeForeignKey(kept, source).stream().toList());
+    former.ifPresent(it -> remarks.add("the former data is kept in " + it + formerLog));
+    return new Outcome.Done(String.join("; ", remarks));
   }
 
   private void requireSupportedLayout() throws IOException {
@@ -95,7 +103,8 @@ final class DataCopy {
     List<String> row = SourceServer.query(cluster, source.address(), SIZE_QUERY).getFirst();
     if (!row.get(1).equals("0")) {
       throw new IOException(
-          "the server at " + source.address() + " has tablespaces, which cannot be copied");
+          "the server at %s has tablespaces, which cannot be copied; ha status shows the remedy"
+              .formatted(source.address()));
     }
     Optional<String> shortage = findShortage(neededBytes(Long.parseLong(row.get(0))));
     if (shortage.isPresent()) {
@@ -122,13 +131,11 @@ final class DataCopy {
     Path data = cluster.dataDirectory();
     StringBuilder paths = new StringBuilder();
     for (Path it : cluster.files().list(cluster.parentDirectory())) {
-      boolean present = it.equals(data) && cluster.data() != Data.NONE;
-      if (present || it.toString().startsWith(data + FORMER)) {
-        // The server's user may be unable to create the data directory again.
-        paths
-            .append(' ')
-            .append(ShellWords.quoteArgument(it.toString()))
-            .append(present ? "/*" : "");
+      if (it.equals(data) || it.toString().startsWith(data + FORMER)) {
+        // The rest of the data directory is small, and includes this host's files.
+        (it.equals(data) ? Stream.of("global", "base", "pg_wal").map(it::resolve) : Stream.of(it))
+            .filter(Files::exists)
+            .forEach(part -> paths.append(' ').append(ShellWords.quoteArgument(part.toString())));
         Optional<Path> log = DiskLayout.logOf(it);
         // That user could link anything, and root runs the command.
         if (log.isPresent() && cluster.owns(log.get())) {
@@ -180,13 +187,15 @@ final class DataCopy {
   }
 
   /** A power failure between the two renames leaves no data directory, and loses nothing. */
-  private Optional<Path> swap() throws IOException {
+  private Optional<Path> swap(HostFiles hostFiles) throws IOException {
     Path data = cluster.dataDirectory();
     Optional<Path> former = Optional.empty();
+    hostFiles.setAside(/* forRewind= */ false);
     // A rename replaces an empty directory.
     if (cluster.data() != Data.NONE || PathStamp.exists(data.resolve("lost+found"))) {
       former = Optional.of(withTime(cluster.sibling(FORMER)));
       cluster.files().rename(data, former.get());
+      hostFiles.linkInto(former.get());
     }
     try {
       cluster.files().rename(staging, data);
@@ -198,6 +207,17 @@ final class DataCopy {
     }
     cluster.files().sync(cluster.parentDirectory());
     return former;
+  }
+
+  private Optional<String> describeForeignKey(List<String> kept, Source source) throws IOException {
+    Path data = cluster.dataDirectory();
+    Path key = data.resolve(cluster.readConfig().value("ssl_key_file").orElse("server.key"));
+    return Optional.of(
+            ("this node had no %s, and now has the TLS key of the server at %s; install its own key"
+                    + " and certificate, and reload PostgreSQL")
+                .formatted(key, source.address()))
+        .filter(_ -> key.startsWith(data) && Files.isRegularFile(key))
+        .filter(_ -> !kept.contains(data.relativize(key).getName(0).toString()));
   }
 
   /** Returns a name that is not in use. */

@@ -94,14 +94,14 @@ final class DataRewind {
       return new Outcome.NeedsCopy("the data has not been started since its last rewind or copy");
     }
     requireCheckpoint(source);
-    ReadOnlyFiles readOnly = new ReadOnlyFiles(cluster);
-    readOnly.unlock();
+    HostFiles hostFiles = HostFiles.of(cluster);
+    hostFiles.unlock(/* forRewind= */ true);
     SourceServer.query(cluster, source.address(), READ_ALL_FILES);
     shutDownCleanly();
     saveArchiveBacklog();
     // The recovery may have taken long.
     requireCheckpoint(source);
-    return runUnderMarker(source, self, readOnly);
+    return runUnderMarker(source, self, hostFiles);
   }
 
   private void saveArchiveBacklog() throws IOException {
@@ -183,7 +183,7 @@ final class DataRewind {
     return cluster.program("postgres", words.toArray(String[]::new));
   }
 
-  private Outcome runUnderMarker(Source source, NodeName self, ReadOnlyFiles readOnly)
+  private Outcome runUnderMarker(Source source, NodeName self, HostFiles hostFiles)
       throws IOException {
     HelperProcess rewind =
         cluster.program(
@@ -196,22 +196,23 @@ final class DataRewind {
     // A setting that cannot be stored must fail the rewind while the data is intact.
     new ManagedSettings(cluster).follow(source.address(), self);
     new ReplicaTimeline(cluster.reloaded()).clear();
-    cluster.createRewindMarker();
     List<String> lines = new ArrayList<>();
+    boolean succeeded;
     try {
-      readOnly.setAside();
+      hostFiles.setAside(/* forRewind= */ true);
       SourceServer.query(cluster, source.address(), ReservedConnection.RELEASE);
-      if (!rewind.withErrorsInOutput().forEachLine(lines::add).run(UNLIMITED).succeeded()) {
-        return onFailure(lines);
-      }
+      succeeded = rewind.withErrorsInOutput().forEachLine(lines::add).run(UNLIMITED).succeeded();
     } catch (IOException e) {
+      hostFiles.putBack();
       // pg_rewind has not begun, unless this thread has killed it.
       if (lines.isEmpty() && !(e instanceof InterruptedIOException)) {
         cluster.removeRewindMarker();
       }
       throw e;
-    } finally {
-      readOnly.putBack();
+    }
+    hostFiles.putBack();
+    if (!succeeded) {
+      return onFailure(lines);
     }
     Matcher first = FIRST_SEGMENT.matcher(cluster.read(cluster.backupLabel()).orElse(""));
     makeReplica(source, self);
@@ -234,7 +235,7 @@ final class DataRewind {
         : new Outcome.Failed(reason);
   }
 
-  /** The settings are stored again, because pg_rewind copies the source's ALTER SYSTEM values. */
+  /** A node without its own postgresql.auto.conf has the source's after pg_rewind. */
   private void makeReplica(Source source, NodeName self) throws IOException {
     cluster.createStandbySignal();
     new ManagedSettings(cluster).follow(source.address(), self);
