@@ -110,7 +110,7 @@ record HostChecks(PostgresqlCluster cluster, NodeName self) {
     return Files.isWritable(directory) && directory.toFile().getUsableSpace() >= CONFIG_BYTES_MIN;
   }
 
-  /** The configuration and the installed software. The checks themselves write to conf.d. */
+  /** The configuration, software, tablespaces and slots. The checks themselves write to conf.d. */
   List<PathStamp> watchedFiles() throws IOException {
     Path managed = new ManagedSettings(cluster).directory();
     PostgresqlInstance instance = cluster.instance();
@@ -119,6 +119,7 @@ record HostChecks(PostgresqlCluster cluster, NodeName self) {
     List<Path> files = new ArrayList<>(SOFTWARE);
     files.add(instance.programDirectory().resolveSibling("lib"));
     files.add(instance.passwordFile());
+    Stream.of("pg_tblspc", "pg_replslot").map(cluster.dataDirectory()::resolve).forEach(files::add);
     Stream.of("hba_file", "ident_file")
         .flatMap(it -> cluster.config().value(it).stream())
         .map(Path::of)

@@ -96,7 +96,8 @@ record SessionCheck(
 
   Findings run() throws IOException {
     String address = members.host().orElse("").replaceFirst("%.*", "");
-    String query = QUERY.formatted(address) + LoweredCommits.QUERY;
+    String query =
+        QUERY.formatted(address) + LoweredCommits.QUERY + UnreplicatedObjects.query(cluster);
     HelperProcess.Result result =
         PsqlSession.attempt(cluster, ConnectionStrings.local(postmaster), query, TIMEOUT);
     if (!result.succeeded()) {
@@ -130,6 +131,9 @@ record SessionCheck(
           HostChecks.notSetUp(
               cluster.instance(), "pg_hba.conf does not admit its address " + row.get(1)));
     }
+    select(rows, UnreplicatedObjects.ROW)
+        .forEach(
+            it -> unmet.add(UnreplicatedObjects.describe(it, members.self(), postmaster.port())));
     LoweredCommits.describe(select(rows, LoweredCommits.ROW), members.self(), postmaster.port())
         .ifPresent(unmet::add);
     return new Findings(

@@ -27,6 +27,10 @@ public record UnmetCondition(Kind kind, String cause, String remedy) {
   public enum Kind {
     SETTINGS_DIFFER(Impact.NOTE, "%s has settings that another data node lacks"),
     RESTART_PENDING(Impact.NOTE, "the server on %s needs a restart for changed settings"),
+    SLOT_ON_PRIMARY(Impact.NOTE, "a switchover or failover does not carry over the slots on %s"),
+    SLOT_UNREAD(Impact.NOTE, "the replica %s has a replication slot that nobody reads"),
+    SLOT_RETAINS_LOG(Impact.NOTHING, "an unread replication slot fills the disk of %s with log"),
+    TABLESPACE(Impact.NOTHING, "%s has a tablespace, so no replica can be copied from it"),
     COMMITS_DO_NOT_WAIT(Impact.NOTHING, "a failover from %s can lose the last seconds of commits"),
     NOT_CHECKED(Impact.NOTHING, "%s has not finished the checks of its server"),
     NOT_INSTALLED(Impact.NOTHING, "%s has no server for it"),
