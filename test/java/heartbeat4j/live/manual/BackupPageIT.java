@@ -245,11 +245,7 @@ class BackupPageIT {
   }
 
   private void follow(String heading) {
-    try {
-      Guide.of(page.subsection(heading), hosts.lab).follow();
-    } catch (AssertionError e) {
-      throw new AssertionError(e.getMessage() + "\n" + hosts.diagnostics(), e);
-    }
+    Guide.follow(page.subsection(heading), hosts);
   }
 
   /** An attempt that has timed out may have succeeded too. */

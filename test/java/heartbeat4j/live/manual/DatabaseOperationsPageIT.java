@@ -47,7 +47,8 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 class DatabaseOperationsPageIT {
   private static final Path PAGE = Path.of("src/site/markdown/postgresql-operations.md");
   private static final String START_TIME = "select pg_postmaster_start_time()";
-  private static final String POOL = "postgresql://shop:change-me@" + VIP + ":6432/shop";
+  private static final String POOL =
+      "postgresql://shop:change-me@" + ConnectionPool.ADDRESS + "/shop";
   private static final String POOL_PID = "systemctl show --value -p MainPID pgbouncer";
 
   /** The hosts share the machine's root directory, so the volume is at another path. */
@@ -60,7 +61,6 @@ class DatabaseOperationsPageIT {
   void startCluster() throws IOException {
     page = ManualPage.read(PAGE);
     hosts = DatabaseLab.replicated(Carol.WITNESS, "metrics 0.0.0.0:9694");
-    localSql(hosts.alice, "alter role shop password 'change-me'");
     hosts.sql(VIP, "create table orders as select 42 as id").mustSucceed();
   }
 
@@ -185,23 +185,13 @@ class DatabaseOperationsPageIT {
   @Test
   @Order(7)
   void poolFollowsThePrimaryAndIsRestartedWithoutIt() throws IOException {
-    LabCondition.need("pgbouncer", "pgbouncer");
-    String unit = Files.readString(Path.of("/lib/systemd/system/pgbouncer.service"));
-    ManualPage pool = page.section("Pool connections with PgBouncer");
-    // A lab host loses its units at each boot.
-    hosts.runAtEachBoot(
-        it -> {
-          it.run("sh", "-c", "echo \"$0\" >/etc/systemd/system/pgbouncer.service", unit)
-              .mustSucceed();
-          sh(it, pool.blocks("sh both"));
-        });
     String started = localSql(hosts.alice, START_TIME);
-    follow(pool);
+    ConnectionPool.add(page, hosts);
 
     String hungPool = sh(hosts.alice, POOL_PID);
     sh(hosts.alice, "kill -STOP " + hungPool);
     hosts.await("the pool is restarted", () -> !sh(hosts.alice, POOL_PID).equals(hungPool));
-    awaitCommit(VIP + ":6432");
+    awaitCommit(ConnectionPool.ADDRESS);
     assertEquals(started, localSql(hosts.alice, START_TIME));
 
     hosts.lab.client().runInBackground("sleeper", "psql", POOL, "-c", "select pg_sleep(3600)");
@@ -209,11 +199,11 @@ class DatabaseOperationsPageIT {
     hosts.await("a transaction is open", () -> localSql(hosts.alice, sleepers).equals("1"));
     sh(hosts.alice, "ha move --wait " + VIP + " bob");
     assertEquals("success", sh(hosts.alice, "systemctl show --value -p Result pgbouncer"));
-    awaitCommit(VIP + ":6432");
+    awaitCommit(ConnectionPool.ADDRESS);
     hosts.awaitOk();
 
     hosts.bob.powerCut();
-    awaitCommit(VIP + ":6432");
+    awaitCommit(ConnectionPool.ADDRESS);
     hosts.powerOn(hosts.bob);
     hosts.awaitOk();
     assertEquals("0", sh(hosts.bob, POOL_PID));
@@ -249,10 +239,6 @@ class DatabaseOperationsPageIT {
   }
 
   private void follow(ManualPage section) {
-    try {
-      Guide.of(section, hosts.lab).follow();
-    } catch (AssertionError e) {
-      throw new AssertionError(e.getMessage() + "\n" + hosts.diagnostics(), e);
-    }
+    Guide.follow(section, hosts);
   }
 }

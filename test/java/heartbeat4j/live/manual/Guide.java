@@ -8,6 +8,7 @@ import heartbeat4j.live.lab.LabHost;
 import heartbeat4j.live.lab.ManualPage;
 import heartbeat4j.live.lab.ManualPage.Step;
 import heartbeat4j.live.lab.Shell;
+import heartbeat4j.live.replication.DatabaseLab;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -47,6 +48,15 @@ final class Guide {
 
   static Guide of(ManualPage page, Lab lab) {
     return new Guide(lab, page.steps());
+  }
+
+  /** A failure also shows the logs of the database servers. */
+  static void follow(ManualPage page, DatabaseLab hosts) {
+    try {
+      of(page, hosts.lab).follow();
+    } catch (AssertionError e) {
+      throw new AssertionError(e.getMessage() + "\n" + hosts.diagnostics(), e);
+    }
   }
 
   void follow() {

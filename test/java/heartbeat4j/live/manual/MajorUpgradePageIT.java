@@ -67,9 +67,10 @@ class MajorUpgradePageIT {
   }
 
   @Test
-  void upgradeAndItsWayBackKeepTheRowsAndTheSettings() {
-    query("create table orders (id int primary key, note text)");
-    query("insert into orders select n, md5(n::text) from generate_series(1, 10000) n");
+  void upgradeAndItsWayBackKeepTheRowsAndTheSettings() throws IOException {
+    query("create table orders as select 42 as id, 'the first' as note");
+    ConnectionPool.add(page, hosts);
+    query("insert into orders select n, md5(n::text) from generate_series(100, 10000) n");
     for (LabHost host : hosts.dataNodes()) {
       sh(host, "echo 'work_mem = 7MB' >" + CONFIG_DIRECTORY + "/conf.d/shop.conf");
       localSql(host, "alter system set temp_buffers = '9MB'");
@@ -122,6 +123,10 @@ class MajorUpgradePageIT {
     assertEquals("" + version, query("select current_setting('server_version_num')::int / 10000"));
     assertEquals(rows, query(ROWS));
     assertEquals("7MB|9MB", query(SETTINGS));
+    String resources = sh(hosts.alice, "tail -n 1 /etc/ha.d/haresources");
+    assertTrue(resources.endsWith("::" + version + "/main pgbouncer"), resources);
+    String pool = "postgresql://shop:change-me@" + ConnectionPool.ADDRESS + "/shop";
+    assertEquals(rows, hosts.lab.client().run("psql", "-XAtc", ROWS, pool).line());
   }
 
   private String query(String statement) {
@@ -129,10 +134,6 @@ class MajorUpgradePageIT {
   }
 
   private void follow(String heading) {
-    try {
-      Guide.of(page.subsection(heading), hosts.lab).follow();
-    } catch (AssertionError e) {
-      throw new AssertionError(e.getMessage() + "\n" + hosts.diagnostics(), e);
-    }
+    Guide.follow(page.subsection(heading), hosts);
   }
 }
