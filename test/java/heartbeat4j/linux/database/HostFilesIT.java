@@ -78,6 +78,7 @@ class HostFilesIT extends ServerPair {
     shell(
         "rm -r %1$s/global; echo 'work_mem = 5MB' >>%1$s/postgresql.auto.conf".formatted(bob.data));
     certify(alice, "server.key", "server.crt");
+    shell("cd %s && chown root server.key && chmod 640 server.key".formatted(alice.data));
     alice.sql("ALTER SYSTEM SET ssl = on");
     alice.sql("ALTER SYSTEM SET work_mem = '7MB'");
 

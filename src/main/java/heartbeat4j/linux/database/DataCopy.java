@@ -81,7 +81,7 @@ final class DataCopy {
     cluster.removeRewindMarker();
     new ManagedSettings(cluster).follow(source.address(), self);
     new ReplicaTimeline(cluster.reloaded()).clear();
-    List<String> remarks = new ArrayList<>(describeForeignKey(kept, source).stream().toList());
+    List<String> remarks = new ArrayList<>(adoptForeignKey(kept, source).stream().toList());
     former.ifPresent(it -> remarks.add("the former data is kept in " + it + formerLog));
     return new Outcome.Done(String.join("; ", remarks));
   }
@@ -209,15 +209,20 @@ final class DataCopy {
     return former;
   }
 
-  private Optional<String> describeForeignKey(List<String> kept, Source source) throws IOException {
+  private Optional<String> adoptForeignKey(List<String> kept, Source source) throws IOException {
     Path data = cluster.dataDirectory();
     Path key = data.resolve(cluster.readConfig().value("ssl_key_file").orElse("server.key"));
+    if (!key.startsWith(data)
+        || !Files.isRegularFile(key)
+        || kept.contains(data.relativize(key).getName(0).toString())) {
+      return Optional.empty();
+    }
+    // The server accepts a key that its group can read only if it belongs to root, as no copy does.
+    cluster.asOwner(List.of("chmod", "go=", key.toString())).run(DataRewind.UNLIMITED);
     return Optional.of(
-            ("this node had no %s, and now has the TLS key of the server at %s; install its own key"
-                    + " and certificate, and reload PostgreSQL")
-                .formatted(key, source.address()))
-        .filter(_ -> key.startsWith(data) && Files.isRegularFile(key))
-        .filter(_ -> !kept.contains(data.relativize(key).getName(0).toString()));
+        ("this node had no %s, and now has the TLS key of the server at %s; install its own key"
+                + " and certificate, and reload PostgreSQL")
+            .formatted(key, source.address()));
   }
 
   /** Returns a name that is not in use. */
