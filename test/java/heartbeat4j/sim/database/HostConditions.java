@@ -78,7 +78,8 @@ final class HostConditions {
     return new ServerReadiness(
         unmet,
         new TreeMap<>(Map.of(ServerReadiness.Aspect.PASSWORD, 1L)),
-        running && lasts(libraryMissingUntil) ? List.of(1) : List.of());
+        running && lasts(libraryMissingUntil) ? List.of(1) : List.of(),
+        new TreeMap<>());
   }
 
   void onServerEnded() {

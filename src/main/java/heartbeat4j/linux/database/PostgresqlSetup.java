@@ -6,19 +6,14 @@ import heartbeat4j.linux.DurableFile;
 import heartbeat4j.linux.HelperProcess;
 import heartbeat4j.protocol.replication.model.DatabaseState;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /**
  * Prepares this host's PostgreSQL cluster for replication; it needs root. Every step may be
@@ -37,12 +32,6 @@ public final class PostgresqlSetup {
   public static final String LOG_PARENT_FILE = "heartbeat.waldir";
 
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
-
-  /** The start of the primary fails if its crash recovery takes longer. */
-  private static final Duration RECOVERY_MAX = Duration.ofMinutes(10);
-
-  /** Reading more of the operator's files fails. */
-  private static final int CONFIG_BYTES_MAX = 4 << 20;
 
   /** PostgreSQL numbers the objects that initdb creates below this. */
   private static final long USER_OID_MIN = 16384;
@@ -190,36 +179,17 @@ public final class PostgresqlSetup {
     return name.matches("\\d{1,10}") && Long.parseLong(name) >= USER_OID_MIN;
   }
 
-  /** The operator's files in the configuration directory, by their relative names. */
+  /** The operator's files that a copy of the data lacks, by their names. */
   public Map<String, ConfigFile> readConfigFiles() throws IOException {
-    OwnerFiles files = PostgresqlCluster.require(instance).files();
-    Path directory = instance.configDirectory();
-    List<Path> paths = new ArrayList<>(files.list(directory.resolve("conf.d")));
-    paths.removeIf(
-        it -> !String.valueOf(it.getFileName()).matches("(?!zz-heartbeat)[^.].*\\.conf"));
-    Stream.of("postgresql.conf", "pg_hba.conf", "pg_ident.conf")
-        .map(directory::resolve)
-        .forEach(paths::add);
-    Map<String, ConfigFile> found = new TreeMap<>();
-    long bytes = 0;
-    for (Path path : paths) {
-      Optional<String> text = files.read(path);
-      if (text.isPresent()) {
-        String mode = PosixFilePermissions.toString(Files.getPosixFilePermissions(path));
-        found.put(directory.relativize(path).toString(), new ConfigFile(text.get(), mode));
-        bytes += text.get().length();
-      }
-      if (bytes > CONFIG_BYTES_MAX) {
-        throw new IOException(
-            "with %s, the configuration exceeds %d MiB".formatted(path, CONFIG_BYTES_MAX >> 20));
-      }
-    }
-    return found;
+    Map<String, ConfigFile> files = new SharedFiles(PostgresqlCluster.require(instance)).read();
+    files.remove(SettingsChange.ALTER_SYSTEM);
+    return files;
   }
 
   /** Replaces such a file, or a symbolic link in its place, and gives it to the server's user. */
   public void writeConfigFile(String name, String text, String mode) throws IOException {
-    PostgresqlCluster.require(instance).write(instance.configDirectory().resolve(name), text, mode);
+    PostgresqlCluster cluster = PostgresqlCluster.require(instance);
+    cluster.write(new SharedFiles(cluster).pathOf(name), text, mode);
   }
 
   /**
@@ -303,10 +273,10 @@ public final class PostgresqlSetup {
     keepSize.store(keepSize.fit(KeepSize.RAISED));
     control.reload(cluster);
     new DataIdentity(cluster).setTrusted(true);
-    startAndWait(cluster);
+    control.startAndWait(cluster);
     if (new SetupSurvey(cluster, control).needsRestart()) {
       control.stop(cluster);
-      startAndWait(cluster);
+      control.startAndWait(cluster);
     }
     // psql sends only the verifier. Without a terminal, it reads the password from its input.
     List<String> command =
@@ -321,18 +291,5 @@ public final class PostgresqlSetup {
             "--command=\\password " + ConnectionStrings.ROLE);
     byte[] input = (password + "\n" + password + "\n").getBytes(US_ASCII);
     ProgramErrors.outputOf("psql", cluster.asOwner(command).withInput(input).run(TIMEOUT));
-  }
-
-  private void startAndWait(PostgresqlCluster cluster) throws IOException {
-    control.start(cluster);
-    long start = System.nanoTime();
-    while (!control
-        .find(cluster)
-        .orElseThrow(() -> new IOException("the server has exited; see " + instance.logFile()))
-        .ready()) {
-      if (!ClusterProcesses.pause(start, RECOVERY_MAX)) {
-        throw new IOException("the server accepts no connections; see " + instance.logFile());
-      }
-    }
   }
 }

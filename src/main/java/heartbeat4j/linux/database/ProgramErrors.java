@@ -65,7 +65,7 @@ final class ProgramErrors {
     return result
         .errors()
         .lines()
-        .map(it -> it.split("(LOG|FATAL): +", 2))
+        .map(it -> it.split("(LOG|FATAL|^postgres): +", 2))
         .filter(it -> it.length == 2)
         .map(it -> it[1])
         .collect(joining("; "));

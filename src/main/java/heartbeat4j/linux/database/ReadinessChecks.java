@@ -179,6 +179,9 @@ final class ReadinessChecks {
       unmet.add(CatalogCheck.describe(causes, cluster.instance(), members.self()));
     }
     return new ServerReadiness(
-        unmet, findings.checksums(), causes.stream().map(String::hashCode).toList());
+        unmet,
+        findings.checksums(),
+        causes.stream().map(String::hashCode).toList(),
+        findings.settings());
   }
 }

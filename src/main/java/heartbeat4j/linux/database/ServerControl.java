@@ -24,6 +24,9 @@ final class ServerControl {
    */
   private static final Duration LAUNCH_MAX = Duration.ofMinutes(2);
 
+  /** The wait for a primary fails if its crash recovery takes longer. */
+  private static final Duration RECOVERY_MAX = Duration.ofMinutes(10);
+
   /** A server that is still recovering after this time counts as started. */
   private static final Duration EARLY_FAILURE_MAX = Duration.ofSeconds(3);
 
@@ -133,6 +136,20 @@ final class ServerControl {
     } finally {
       // The server has a session of its own, and a job of systemd continues without its client.
       HelperProcess.kill(launcher);
+    }
+  }
+
+  void startAndWait(PostgresqlCluster cluster) throws IOException {
+    start(cluster);
+    long start = System.nanoTime();
+    while (!find(cluster)
+        .orElseThrow(
+            () -> new IOException("the server has exited; see " + cluster.instance().logFile()))
+        .ready()) {
+      if (!ClusterProcesses.pause(start, RECOVERY_MAX)) {
+        throw new IOException(
+            "the server accepts no connections; see " + cluster.instance().logFile());
+      }
     }
   }
 

@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -44,13 +45,20 @@ record SessionCheck(
       WHERE datallowconn AND datconnlimit <> -2 ORDER BY oid;
       """;
 
-  /** Each row begins with its kind, or with the name of a {@link ServerReadiness.Aspect}. */
+  /**
+   * Each row begins with its kind, or with the name of a {@link ServerReadiness.Aspect}. Reading
+   * pg_file_settings sets pending_restart without a reload. That flag stays when its line is
+   * removed.
+   */
   private static final String QUERY =
       SETTINGS_QUERY
           + """
           SELECT 'rule', coalesce(to_jsonb(r) ->> 'file_name', current_setting('hba_file'))
             || ' line ' || line_number || coalesce(': ' || error, '')
           FROM pg_hba_file_rules r WHERE type IS NULL LIMIT 1;
+          SELECT 'rule', coalesce(to_jsonb(m) ->> 'file_name', current_setting('ident_file'))
+            || ' line ' || line_number || ': ' || error
+          FROM pg_ident_file_mappings m WHERE error IS NOT NULL LIMIT 1;
           SELECT 'admitted', host(own) FROM (SELECT NULLIF('%s', '')::inet AS own) node
           WHERE own IS NOT NULL AND NOT EXISTS (SELECT FROM pg_hba_file_rules
             WHERE type <> 'local' AND 'replication' = ANY (database) AND auth_method <> 'reject'
@@ -81,17 +89,22 @@ record SessionCheck(
             'session_preload_libraries');
           SELECT 'COLLATIONS', oid, pg_database_collation_actual_version(oid) FROM pg_database
           WHERE datcollversion <> pg_database_collation_actual_version(oid) ORDER BY oid;
+          SELECT 'pending', string_agg(name, ', ') FROM pg_settings WHERE pending_restart
+            AND (source = 'configuration file'
+              OR lower(name) IN (SELECT lower(name) FROM pg_file_settings)) HAVING count(*) > 0;
           """
           + DATABASES_QUERY;
 
   /**
    * What the session has shown.
    *
+   * @param settings as in {@link ServerReadiness}
    * @param databases the names of those that accept connections, as hexadecimal bytes
    */
   record Findings(
       List<UnmetCondition> unmet,
       SortedMap<ServerReadiness.Aspect, Long> checksums,
+      SortedMap<Integer, String> settings,
       List<String> databases) {}
 
   Findings run() throws IOException {
@@ -103,6 +116,7 @@ record SessionCheck(
     if (!result.succeeded()) {
       return new Findings(
           List.of(describeRefusal(ProgramErrors.describeWithDetail(result))),
+          new TreeMap<>(),
           new TreeMap<>(),
           List.of());
     }
@@ -117,7 +131,7 @@ record SessionCheck(
           new UnmetCondition(
               UnmetCondition.Kind.RESTART_WOULD_FAIL,
               row.get(1),
-              "correct pg_hba.conf, then " + runHere("reload")));
+              "correct that line, then " + runHere("reload")));
     }
     for (List<String> row : select(rows, "file")) {
       unmet.add(
@@ -134,12 +148,32 @@ record SessionCheck(
     select(rows, UnreplicatedObjects.ROW)
         .forEach(
             it -> unmet.add(UnreplicatedObjects.describe(it, members.self(), postmaster.port())));
+    for (List<String> row : select(rows, "pending")) {
+      String command = "ha replica apply --restart postgresql::" + cluster.instance();
+      unmet.add(
+          new UnmetCondition(
+              UnmetCondition.Kind.RESTART_PENDING,
+              row.get(1),
+              HostChecks.runOn(members.self(), command)));
+    }
     LoweredCommits.describe(select(rows, LoweredCommits.ROW), members.self(), postmaster.port())
         .ifPresent(unmet::add);
+    SortedMap<ServerReadiness.Aspect, Long> checksums = new TreeMap<>();
+    SortedMap<Integer, String> settings = new TreeMap<>();
+    Optional<String> key = cluster.read(cluster.instance().passwordFile()).map(String::strip);
+    if (key.isPresent()) {
+      Map<String, String> values = new SharedFiles(cluster).values();
+      for (ServerReadiness.Aspect aspect : ServerReadiness.Aspect.values()) {
+        Object facts =
+            aspect == ServerReadiness.Aspect.SETTINGS ? values : select(rows, aspect.name());
+        checksums.put(aspect, checksum(key.get(), facts.toString()));
+      }
+      values.forEach(
+          (name, value) ->
+              settings.put((int) checksum(key.get(), name + "=" + value) & 0xffff, name));
+    }
     return new Findings(
-        unmet,
-        computeChecksums(rows),
-        select(rows, "database").stream().map(List::getLast).toList());
+        unmet, checksums, settings, select(rows, "database").stream().map(List::getLast).toList());
   }
 
   private UnmetCondition describeRefusal(String cause) {
@@ -181,23 +215,14 @@ record SessionCheck(
     return rows.stream().filter(it -> it.size() > 1 && it.getFirst().equals(kind)).toList();
   }
 
-  /** The rules can hold a password, and reports are not encrypted, so the checksums have a key. */
-  private SortedMap<ServerReadiness.Aspect, Long> computeChecksums(List<List<String>> rows)
-      throws IOException {
-    SortedMap<ServerReadiness.Aspect, Long> checksums = new TreeMap<>();
-    Optional<String> password = cluster.read(cluster.instance().passwordFile());
-    if (password.isEmpty()) {
-      return checksums;
-    }
+  /** The files can hold a password, and reports are not encrypted, so the checksums have a key. */
+  private static long checksum(String key, String text) {
     HMac mac = new HMac(new SHA256Digest());
-    mac.init(new KeyParameter(password.get().strip().getBytes(ISO_8859_1)));
-    for (ServerReadiness.Aspect aspect : ServerReadiness.Aspect.values()) {
-      byte[] text = select(rows, aspect.name()).toString().getBytes(ISO_8859_1);
-      byte[] checksum = new byte[mac.getMacSize()];
-      mac.update(text, 0, text.length);
-      mac.doFinal(checksum, 0);
-      checksums.put(aspect, ByteBuffer.wrap(checksum).getLong());
-    }
-    return checksums;
+    mac.init(new KeyParameter(key.getBytes(ISO_8859_1)));
+    byte[] bytes = text.getBytes(ISO_8859_1);
+    byte[] checksum = new byte[mac.getMacSize()];
+    mac.update(bytes, 0, bytes.length);
+    mac.doFinal(checksum, 0);
+    return ByteBuffer.wrap(checksum).getLong();
   }
 }

@@ -73,7 +73,12 @@ final class OwnReport {
 
   /** The status words the remedy for restored data, because that depends on the other nodes. */
   private ServerReadiness readinessOf(ServerInspection observed) {
-    ServerReadiness readiness = observed.state().readiness();
+    List<ServerReadiness> others =
+        context.settings().dataNodes().stream()
+            .filter(it -> !it.equals(context.self()) && context.peers().isReporting(it))
+            .map(context.peers()::readinessOf)
+            .toList();
+    ServerReadiness readiness = observed.state().readiness().comparedWith(others);
     if (!context.isRestored(observed)
         || timeline.isPending()
         || context.server().uninspectedReplacement().isPresent()) {

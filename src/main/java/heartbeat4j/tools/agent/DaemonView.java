@@ -89,6 +89,15 @@ public record DaemonView(
       String text,
       List<String> restarts) {}
 
+  public boolean isHealthy(String database) {
+    return databases.stream().anyMatch(it -> it.name().equals(database) && it.healthy());
+  }
+
+  public boolean isRunning(String group) {
+    return groups.stream()
+        .anyMatch(it -> it.name().equals(group) && it.state() == GroupStatus.RUNNING);
+  }
+
   public static DaemonView of(StatusDocument status) {
     List<StatusDocument.Node> members =
         status.nodes().stream().filter(it -> !it.isPingNode()).toList();

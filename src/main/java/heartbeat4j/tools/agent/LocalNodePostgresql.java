@@ -60,8 +60,10 @@ public final class LocalNodePostgresql implements NodePostgresql, Closeable {
         facts,
         System.getProperty("os.arch"),
         facts.data() != DatabaseState.Data.NONE && perform(database, PostgresqlSetup::hasUserData),
-        clusterOf(database).host(),
-        facts.configured() ? readSettings(database) : Map.of(),
+        clusterOf(paths, database).host(),
+        facts.configured()
+            ? toNodeFiles(perform(database, PostgresqlSetup::readConfigFiles))
+            : Map.of(),
         upstream);
   }
 
@@ -73,12 +75,12 @@ public final class LocalNodePostgresql implements NodePostgresql, Closeable {
     }
   }
 
-  private static String instanceOf(String database) {
+  static String instanceOf(String database) {
     return Resource.parse(database).arguments().getLast();
   }
 
   private DatabaseState stateOf(String database) {
-    return perform(database, _ -> driverOf(database).inspect(clusterOf(database)));
+    return perform(database, _ -> driverOf(database).inspect(clusterOf(paths, database)));
   }
 
   private DatabaseDriver driverOf(String database) {
@@ -86,14 +88,15 @@ public final class LocalNodePostgresql implements NodePostgresql, Closeable {
         database, _ -> DatabaseDriver.forPostgresql(instanceOf(database)));
   }
 
-  private DatabaseDriver.Cluster clusterOf(String database) {
+  static DatabaseDriver.Cluster clusterOf(RuntimePaths paths, String database) {
     Configuration files = LocalNodeReplication.readConfiguration(paths);
     return new DatabaseDriver.Cluster(
-        files.self(), files.policy().nodes(), ownAddress(files, database));
+        files.self(), files.policy().nodes(), ownAddress(paths, files, database));
   }
 
   /** A database that is not in haresources yet has no directive, and so uses the first link. */
-  private Optional<String> ownAddress(Configuration files, String database) {
+  private static Optional<String> ownAddress(
+      RuntimePaths paths, Configuration files, String database) {
     NodeNetwork network = NodeNetwork.ofThisHost(paths);
     BiFunction<String, Boolean, Optional<String>> find =
         (device, ipv6) ->
@@ -116,10 +119,9 @@ public final class LocalNodePostgresql implements NodePostgresql, Closeable {
                     it instanceof MediumConfig.Ucast6 || it instanceof MediumConfig.Mcast6));
   }
 
-  private static Map<String, NodeFile> readSettings(String database) {
+  static Map<String, NodeFile> toNodeFiles(Map<String, PostgresqlSetup.ConfigFile> found) {
     Map<String, NodeFile> files = new TreeMap<>();
-    perform(database, PostgresqlSetup::readConfigFiles)
-        .forEach((name, file) -> files.put(name, NodeFile.of(file.text(), file.mode())));
+    found.forEach((name, file) -> files.put(name, NodeFile.of(file.text(), file.mode())));
     return files;
   }
 
@@ -178,7 +180,7 @@ public final class LocalNodePostgresql implements NodePostgresql, Closeable {
   @Override
   public void startCopy(String database, DriverOperation.Source source) {
     DatabaseDriver driver = driverOf(database);
-    DatabaseDriver.Cluster cluster = clusterOf(database);
+    DatabaseDriver.Cluster cluster = clusterOf(paths, database);
     startInBackground(
         database,
         () -> {

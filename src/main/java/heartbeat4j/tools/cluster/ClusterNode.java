@@ -16,6 +16,7 @@ import heartbeat4j.tools.agent.NodeLink;
 import heartbeat4j.tools.agent.NodeNetwork;
 import heartbeat4j.tools.agent.NodePostgresql;
 import heartbeat4j.tools.agent.NodeReplication;
+import heartbeat4j.tools.agent.NodeSettings;
 import heartbeat4j.tools.agent.OlderNodeReplies;
 import heartbeat4j.tools.agent.UdpProbe;
 import heartbeat4j.tools.remote.HaCommands;
@@ -43,6 +44,7 @@ final class ClusterNode {
   final NodeChecks checks;
   final NodeReplication replication;
   final NodePostgresql postgresql;
+  final NodeSettings settings;
   private final HaCommands commands;
 
   /** The files before the present step, to which a rollback returns. */
@@ -82,6 +84,7 @@ final class ClusterNode {
     checks = session.service(NodeChecks.class);
     replication = session.service(NodeReplication.class);
     postgresql = session.service(NodePostgresql.class);
+    settings = session.service(NodeSettings.class);
     commands = session.service(HaCommands.class);
     network = control.network();
     if (!network.name().equals(name)) {

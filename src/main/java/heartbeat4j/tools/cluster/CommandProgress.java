@@ -73,6 +73,9 @@ final class CommandProgress implements Connector {
       case "preparePrimary" -> Optional.of(new Change(node, "created the replication role", false));
       case "startCopy", "startCopyByDaemon" ->
           Optional.of(new Change(node, "begun to copy the database", false));
+      case "installShared" -> Optional.of(new Change(node, "written PostgreSQL's files", false));
+      case "reloadServer" -> Optional.of(new Change(node, "reloaded PostgreSQL", false));
+      case "restartServer" -> Optional.of(new Change(node, "restarted PostgreSQL", false));
       case "createRecord" -> Optional.of(new Change(node, "stored the replication record", false));
       default -> Optional.empty();
     };

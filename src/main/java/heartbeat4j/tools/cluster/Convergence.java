@@ -89,11 +89,22 @@ final class Convergence {
     await(
         STABLE_POLLS,
         (_, view, _) ->
-            view.databases().stream().anyMatch(it -> it.name().equals(database) && it.healthy())
+            view.isHealthy(database)
                 ? view.differences().stream()
                 : Stream.of(database + " is not fully replicated yet"),
         "the setup is complete, and the cluster keeps trying; ha replica shows the progress");
     printStatus();
+  }
+
+  /** Waits until the group runs outside maintenance, and all its replicas stream. */
+  void awaitProtectionOf(DatabaseGroup group) {
+    await(
+        STABLE_POLLS,
+        (_, view, _) ->
+            (view.isHealthy(group.database().resource()) && view.isRunning(group.line().group()))
+                ? Stream.empty()
+                : Stream.of("the group must run, and all replicas must stream"),
+        "no further server is restarted");
   }
 
   private void printStatus() {

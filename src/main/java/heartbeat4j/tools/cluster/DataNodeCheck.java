@@ -22,13 +22,15 @@ final class DataNodeCheck {
     if (!facts.installed()) {
       add(
           node,
-          ("PostgreSQL %1$d is not installed, and all nodes need the same major version; run"
-                  + " there: apt install postgresql-%1$d")
+          ("PostgreSQL %1$d is not installed in /usr/lib/postgresql. All nodes need the same major"
+                  + " version, in the layout of Debian's packages; run there: apt install"
+                  + " postgresql-%1$d")
               .formatted(database.version()));
     } else if (!facts.configured()) {
       add(
           node,
-          "it has no PostgreSQL cluster %s; check the name with pg_lsclusters, or run there: %s"
+          ("it has no PostgreSQL cluster %s in /etc/postgresql, and only Debian's layout is"
+                  + " supported; check the name with pg_lsclusters, or run there: %s")
               .formatted(database.instance(), database.command("pg_createcluster")));
     }
     if (node.server().host().isEmpty()) {

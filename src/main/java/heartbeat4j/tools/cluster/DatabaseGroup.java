@@ -12,6 +12,7 @@ import heartbeat4j.protocol.model.status.OpenEnum;
 import heartbeat4j.tools.agent.DaemonView;
 import heartbeat4j.tools.agent.NodeReplication.Layout;
 import heartbeat4j.tools.agent.NodeReplication.Line;
+import heartbeat4j.tools.status.DatabaseView;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,6 +44,34 @@ record DatabaseGroup(Layout layout, Line line, PostgresqlName database) {
         present.isEmpty()
             ? "choose the group of the database with --group; the groups are " + names
             : "%s is in group %s; omit --group".formatted(database.resource(), names));
+  }
+
+  /** The replicated database that has this name or is in this group; any for an empty name. */
+  static DatabaseGroup find(Layout layout, String typed) {
+    List<DatabaseGroup> all = new ArrayList<>();
+    for (Line line : layout.lines()) {
+      line.resources().stream()
+          .flatMap(it -> PostgresqlName.ofResource(it).stream())
+          .forEach(it -> all.add(new DatabaseGroup(layout, line, it)));
+    }
+    if (all.isEmpty()) {
+      throw refusal(DatabaseView.NO_DATABASE);
+    }
+    Optional<PostgresqlName> name = PostgresqlName.parse(typed);
+    List<DatabaseGroup> found =
+        all.stream()
+            .filter(
+                it ->
+                    name.map(it.database::equals)
+                        .orElse(typed.isEmpty() || isNamed(it.line, typed)))
+            .toList();
+    if (found.size() != 1) {
+      throw refusal(
+          all.stream()
+              .map(it -> "postgresql::" + it.database.instance())
+              .collect(Collectors.joining(", ", "name one of the replicated databases: ", "")));
+    }
+    return found.getFirst();
   }
 
   private static boolean isNamed(Line line, String typed) {

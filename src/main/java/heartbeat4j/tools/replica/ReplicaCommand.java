@@ -2,6 +2,7 @@ package heartbeat4j.tools.replica;
 
 import heartbeat4j.daemon.control.ControlClient;
 import heartbeat4j.daemon.control.RuntimePaths;
+import heartbeat4j.tools.cluster.ReplicaApplyCommand;
 import heartbeat4j.tools.cluster.ReplicaInitCommand;
 import heartbeat4j.tools.common.Terminal;
 import heartbeat4j.tools.status.DatabaseView;
@@ -19,7 +20,12 @@ import picocli.CommandLine.Spec;
       "Show, set up or repair the replication of a database.",
       "Without a subcommand, it shows each node's role and lag, and whether it can take over."
     },
-    subcommands = {ReplicaInitCommand.class, CopyCommand.class, AcceptLossCommand.class},
+    subcommands = {
+      ReplicaInitCommand.class,
+      ReplicaApplyCommand.class,
+      CopyCommand.class,
+      AcceptLossCommand.class
+    },
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
       " 0:no database needs attention",

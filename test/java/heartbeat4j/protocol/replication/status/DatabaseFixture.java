@@ -254,7 +254,8 @@ public final class DatabaseFixture {
         new ServerReadiness(
             unmet.getOrDefault(node, List.of()),
             checksums.getOrDefault(node, new TreeMap<>()),
-            List.of()),
+            List.of(),
+            new TreeMap<>()),
         node.equals(ALICE) ? keptLog : KeptLog.NONE);
   }
 }

@@ -96,7 +96,7 @@ class ReplicationCodecTest {
   @Test
   void reportWithoutChecksOrWithThoseOfALaterReleaseIsRead() {
     List<Message.Text> fields = new ArrayList<>(ReplicationCodec.encode(DATABASE, report("")));
-    fields.removeIf(it -> it.name().matches("r_(unmet.|cause.|remedy.|checksums|faults)"));
+    fields.removeIf(it -> it.name().matches("r_(unmet.|cause.|remedy.|checksums|faults|settings)"));
     assertEquals(ServerReadiness.NONE, readinessIn(fields));
 
     fields.add(new Message.Text("r_unmet0", "LATER"));
@@ -106,7 +106,8 @@ class ReplicationCodecTest {
         new ServerReadiness(
             List.of(new UnmetCondition(UnmetCondition.Kind.OTHER, "", "")),
             new TreeMap<>(Map.of(ServerReadiness.Aspect.LISTENER, 2L)),
-            List.of()),
+            List.of(),
+            new TreeMap<>()),
         readinessIn(fields));
   }
 
@@ -199,13 +200,18 @@ class ReplicationCodecTest {
     Stream.of(ServerReadiness.Aspect.values())
         .filter(_ -> random.nextBoolean())
         .forEach(it -> checksums.put(it, random.nextLong()));
+    SortedMap<Integer, String> settings = new TreeMap<>();
+    random
+        .ints(random.nextInt(4), 0, 1 << 16)
+        .forEach(it -> settings.put(it, it % 2 == 0 ? "" : "work_mem"));
     return new ServerReadiness(
         Stream.generate(
                 () -> new UnmetCondition(kinds[random.nextInt(kinds.length)], text(), text()))
             .limit(random.nextInt(3))
             .toList(),
         checksums,
-        random.ints(random.nextInt(3)).boxed().toList());
+        random.ints(random.nextInt(3)).boxed().toList(),
+        settings);
   }
 
   private StoredCopy copy() {

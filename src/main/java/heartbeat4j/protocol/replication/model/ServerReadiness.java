@@ -16,9 +16,14 @@ import java.util.stream.Stream;
  * @param unmet the first one of each kind, and the most severe first
  * @param checksums of what must be the same on all data nodes; empty until the server is checked
  * @param catalogFaults a hash of each cause for which a database does not work on the node
+ * @param settings the name of each shared setting, by a 16-bit hash of its name and value. A report
+ *     has only the part that {@link #comparedWith} leaves.
  */
 public record ServerReadiness(
-    List<UnmetCondition> unmet, SortedMap<Aspect, Long> checksums, List<Integer> catalogFaults) {
+    List<UnmetCondition> unmet,
+    SortedMap<Aspect, Long> checksums,
+    List<Integer> catalogFaults,
+    SortedMap<Integer, String> settings) {
   /** That of a witness, and of a member that runs release 4.4.0. */
   public static final ServerReadiness NONE = of(List.of());
 
@@ -29,7 +34,9 @@ public record ServerReadiness(
     ACCESS_RULES,
     LISTENER,
     SESSION_SETTINGS,
-    COLLATIONS
+    COLLATIONS,
+    /** Hosts may differ in this one on purpose. */
+    SETTINGS
   }
 
   public ServerReadiness {
@@ -39,15 +46,34 @@ public record ServerReadiness(
     unmet = List.copyOf(byKind.values());
     checksums = Collections.unmodifiableSortedMap(new TreeMap<>(checksums));
     catalogFaults = List.copyOf(catalogFaults);
+    settings = Collections.unmodifiableSortedMap(new TreeMap<>(settings));
   }
 
   public static ServerReadiness of(List<UnmetCondition> unmet) {
-    return new ServerReadiness(unmet, new TreeMap<>(), List.of());
+    return new ServerReadiness(unmet, new TreeMap<>(), List.of(), new TreeMap<>());
   }
 
   public ServerReadiness with(List<UnmetCondition> more) {
     return new ServerReadiness(
-        Stream.concat(more.stream(), unmet.stream()).toList(), checksums, catalogFaults);
+        Stream.concat(more.stream(), unmet.stream()).toList(), checksums, catalogFaults, settings);
+  }
+
+  /**
+   * Keeps reports small: the hashes stay only while another node has different settings, and a name
+   * only if that node lacks its hash.
+   */
+  public ServerReadiness comparedWith(List<ServerReadiness> others) {
+    SortedMap<Integer, String> reported = new TreeMap<>();
+    for (ServerReadiness other : others) {
+      if (differencesFrom(other).contains(Aspect.SETTINGS)) {
+        settings.forEach(
+            (hash, name) -> {
+              boolean lacked = !other.settings.isEmpty() && !other.settings.containsKey(hash);
+              reported.put(hash, lacked ? name : reported.getOrDefault(hash, ""));
+            });
+      }
+    }
+    return new ServerReadiness(unmet, checksums, catalogFaults, reported);
   }
 
   public boolean has(UnmetCondition.Kind kind) {

@@ -25,7 +25,6 @@ public record UnmetCondition(Kind kind, String cause, String remedy) {
 
   /** The names are sent to the other members: add, but never rename. */
   public enum Kind {
-    SETTINGS_DIFFER(Impact.NOTE, "%s has settings that another data node lacks"),
     RESTART_PENDING(Impact.NOTE, "the server on %s needs a restart for changed settings"),
     SLOT_ON_PRIMARY(Impact.NOTE, "a switchover or failover does not carry over the slots on %s"),
     SLOT_UNREAD(Impact.NOTE, "the replica %s has a replication slot that nobody reads"),

@@ -1,7 +1,10 @@
 package heartbeat4j.protocol.replication.status;
 
+import static java.util.stream.Collectors.joining;
+
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.status.DatabaseStatus;
+import heartbeat4j.protocol.model.status.StatusProblem;
 import heartbeat4j.protocol.model.status.StatusProblem.Code;
 import heartbeat4j.protocol.replication.model.ServerReadiness;
 import heartbeat4j.protocol.replication.model.UnmetCondition;
@@ -27,7 +30,22 @@ record ReadinessFaults(DatabaseFacts facts) {
   /** The unmet conditions that are no faults. */
   List<DatabaseStatus.Note> findNotes() {
     List<DatabaseStatus.Note> notes = new ArrayList<>();
-    for (NodeName node : facts.view().settings().dataNodes()) {
+    List<NodeName> nodes = facts.view().settings().dataNodes();
+    List<ServerReadiness> all = nodes.stream().map(facts::readinessOf).toList();
+    if (all.stream()
+        .flatMap(one -> all.stream().flatMap(it -> one.differencesFrom(it).stream()))
+        .anyMatch(it -> it == ServerReadiness.Aspect.SETTINGS)) {
+      String names =
+          all.stream()
+              .flatMap(it -> it.settings().values().stream())
+              .filter(it -> !it.isEmpty())
+              .distinct()
+              .sorted()
+              .collect(joining(", "));
+      String text = "the settings of the data nodes differ" + (names.isEmpty() ? "" : " in ");
+      notes.add(new DatabaseStatus.Note(text + names, adviseApply("")));
+    }
+    for (NodeName node : nodes) {
       facts.readinessOf(node).unmet().stream()
           .filter(it -> !it.kind().isWarning())
           .forEach(it -> notes.add(new DatabaseStatus.Note(it.describe(node), it.remedy())));
@@ -72,12 +90,12 @@ record ReadinessFaults(DatabaseFacts facts) {
 
   private List<Diagnosis> compare(NodeName node, NodeName primary) {
     return facts.readinessOf(node).differencesFrom(facts.readinessOf(primary)).stream()
+        .filter(it -> it != ServerReadiness.Aspect.SETTINGS)
         .map(it -> diagnose(it, node, primary))
         .toList();
   }
 
-  private static Diagnosis diagnose(
-      ServerReadiness.Aspect aspect, NodeName node, NodeName primary) {
+  private Diagnosis diagnose(ServerReadiness.Aspect aspect, NodeName node, NodeName primary) {
     String nodes = primary + " and " + node;
     return switch (aspect) {
       case PASSWORD ->
@@ -87,20 +105,18 @@ record ReadinessFaults(DatabaseFacts facts) {
                   .formatted(primary, node));
       case ACCESS_RULES ->
           difference(
-              "the rules in pg_hba.conf or pg_ident.conf differ between " + nodes,
-              "give both nodes the same rules, and reload PostgreSQL there");
+              "the rules in pg_hba.conf or pg_ident.conf differ between " + nodes, adviseApply(""));
       case LISTENER ->
           difference(
               "port, ssl or listen_addresses admit other clients on %s than on %s"
                   .formatted(node, primary),
-              "give both nodes the same settings, and restart PostgreSQL where they have changed");
-      case SESSION_SETTINGS ->
+              adviseApply(" --restart"));
+      case SESSION_SETTINGS, SETTINGS ->
           difference(
               "default_transaction_read_only, search_path or the preloaded libraries differ between"
                   + " "
                   + nodes,
-              "give both nodes the same settings, and reload or restart PostgreSQL where they have"
-                  + " changed");
+              adviseApply(" --restart"));
       case COLLATIONS ->
           difference(
               nodes
@@ -109,6 +125,12 @@ record ReadinessFaults(DatabaseFacts facts) {
               "give both hosts the same version of the C library and of ICU, and restart PostgreSQL"
                   + " where it has changed");
     };
+  }
+
+  private String adviseApply(String option) {
+    String database = facts.name().replaceFirst("^primary::", "");
+    return "on the node with the right files%sha replica apply%s %s"
+        .formatted(StatusProblem.RUN, option, database);
   }
 
   private static Diagnosis difference(String reason, String nextStep) {

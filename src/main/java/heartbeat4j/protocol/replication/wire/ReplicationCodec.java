@@ -16,6 +16,7 @@ import heartbeat4j.protocol.replication.model.UnmetCondition;
 import heartbeat4j.protocol.replication.model.Voters;
 import heartbeat4j.protocol.replication.wire.Words.MalformedException;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -34,10 +35,12 @@ public final class ReplicationCodec {
   static final int DETAIL_LENGTH_MAX = 300;
 
   /**
-   * Further unmet conditions, which are less severe, are left out, so that a report fits one
-   * packet.
+   * Further unmet conditions, which are less severe, and then settings are left out, so that a
+   * report fits one packet.
    */
   private static final int UNMET_LENGTH_MAX = 2 * DETAIL_LENGTH_MAX;
+
+  private static final int HASH_DIGITS = 4;
 
   /** Keeps the names apart from those of the message's header. */
   private static final String MESSAGE_PREFIX = "r_";
@@ -212,15 +215,15 @@ public final class ReplicationCodec {
       UnmetCondition condition = readiness.unmet().get(i);
       String cause = Words.escape(condition.cause(), DETAIL_LENGTH_MAX);
       String remedy = Words.escape(condition.remedy(), DETAIL_LENGTH_MAX);
-      length += cause.length() + remedy.length();
-      if (length > UNMET_LENGTH_MAX) {
+      if (length + cause.length() + remedy.length() > UNMET_LENGTH_MAX) {
         break;
       }
+      length += cause.length() + remedy.length();
       fields.add("unmet" + i, condition.kind().name());
       fields.add("cause" + i, cause);
       fields.add("remedy" + i, remedy);
     }
-
+    fields.add("settings", formatSettings(readiness.settings(), UNMET_LENGTH_MAX - length));
     fields.add(
         "faults",
         readiness.catalogFaults().stream().map(Integer::toHexString).collect(joining(" ")));
@@ -229,6 +232,30 @@ public final class ReplicationCodec {
         readiness.checksums().entrySet().stream()
             .map(it -> it.getKey().name() + " " + Words.of(it.getValue()))
             .collect(joining(" ")));
+  }
+
+  /** One word with all hashes, and then a hash and a name for each name that there is room for. */
+  private static String formatSettings(SortedMap<Integer, String> settings, int lengthMax) {
+    StringBuilder text = new StringBuilder();
+    settings.forEach((hash, _) -> text.append(HexFormat.of().toHexDigits(hash, HASH_DIGITS)));
+    settings.forEach(
+        (hash, name) -> {
+          String pair = " " + Words.of(hash) + " " + Words.of(name);
+          text.append(name.isEmpty() || text.length() + pair.length() > lengthMax ? "" : pair);
+        });
+    return text.length() > lengthMax ? "" : text.toString();
+  }
+
+  private static SortedMap<Integer, String> readSettings(Words words) throws MalformedException {
+    SortedMap<Integer, String> settings = new TreeMap<>();
+    String hashes = words.hasNext() ? words.text() : "";
+    for (int end = HASH_DIGITS; end <= hashes.length(); end += HASH_DIGITS) {
+      settings.put((int) new Words(hashes.substring(end - HASH_DIGITS, end)).number(), "");
+    }
+    while (words.hasNext()) {
+      settings.replace((int) words.number(), words.text());
+    }
+    return settings;
   }
 
   private static String flag(boolean value) {
@@ -284,7 +311,7 @@ public final class ReplicationCodec {
     while (hashes.hasNext()) {
       faults.add((int) hashes.number());
     }
-    return new ServerReadiness(unmet, checksums, faults);
+    return new ServerReadiness(unmet, checksums, faults, readSettings(fields.words("settings")));
   }
 
   /** A later release may report a constant that this one lacks. */

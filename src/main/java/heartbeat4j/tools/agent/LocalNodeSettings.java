@@ -1,0 +1,148 @@
+package heartbeat4j.tools.agent;
+
+import heartbeat4j.daemon.control.RuntimePaths;
+import heartbeat4j.linux.database.PostgresqlSetup;
+import heartbeat4j.linux.database.PostgresqlSetup.ConfigFile;
+import heartbeat4j.linux.database.SettingsChange;
+import heartbeat4j.linux.threads.Threads;
+import heartbeat4j.tools.remote.HaCommands;
+import heartbeat4j.tools.remote.NodeException;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/** Changes the settings of this host's PostgreSQL clusters. */
+public final class LocalNodeSettings implements NodeSettings {
+  /**
+   * The maintenance of a restart expires after this time unless it is renewed. If the command or
+   * its host dies, the cluster thus soon takes over again.
+   */
+  private static final String MAINTENANCE = "--for=20s";
+
+  private static final int RENEWAL_SECONDS = 5;
+
+  private final RuntimePaths paths;
+  private final HaCommands commands;
+  private final Map<String, SettingsChange> changes = new HashMap<>();
+
+  private interface Step<T> {
+    T run(SettingsChange change) throws IOException;
+  }
+
+  private interface Action {
+    void run(SettingsChange change) throws IOException;
+  }
+
+  public LocalNodeSettings(RuntimePaths paths, HaCommands commands) {
+    this.paths = paths;
+    this.commands = commands;
+  }
+
+  private void run(String database, Action action) {
+    var _ =
+        perform(
+            database,
+            change -> {
+              action.run(change);
+              return change;
+            });
+  }
+
+  private <T> T perform(String database, Step<T> step) {
+    try {
+      return step.run(
+          changes.computeIfAbsent(
+              LocalNodePostgresql.instanceOf(database),
+              it -> SettingsChange.of(it, LocalNodeReplication.readConfiguration(paths).self())));
+    } catch (IOException e) {
+      throw new NodeException(String.valueOf(e.getMessage()));
+    }
+  }
+
+  @Override
+  public Shared readShared(String database) {
+    return new Shared(
+        LocalNodePostgresql.toNodeFiles(perform(database, SettingsChange::read)),
+        LocalNodePostgresql.clusterOf(paths, database).host(),
+        perform(database, SettingsChange::acceptsSessions));
+  }
+
+  @Override
+  public List<String> findErrors(String database) {
+    return perform(database, SettingsChange::findErrors);
+  }
+
+  @Override
+  public void installShared(String database, Map<String, NodeFile> files, Managed managed) {
+    Map<String, Optional<ConfigFile>> wanted = new TreeMap<>();
+    files.forEach(
+        (name, file) ->
+            wanted.put(
+                name,
+                Optional.of(new ConfigFile(file.text(), file.mode())).filter(_ -> file.exists())));
+    run(database, it -> it.install(wanted));
+    PostgresqlSetup setup = PostgresqlSetup.of(LocalNodePostgresql.instanceOf(database));
+    Duration timeout = Duration.ofMillis(managed.timeoutMillis());
+    run(
+        database,
+        _ -> setup.writeManagedFiles(managed.addresses(), timeout, managed.primaryRestarts()));
+  }
+
+  @Override
+  public void restoreShared(String database, Managed managed) {
+    run(database, SettingsChange::undo);
+    installShared(database, Map.of(), managed);
+  }
+
+  @Override
+  public List<String> reloadServer(String database) {
+    return perform(database, SettingsChange::reload);
+  }
+
+  @Override
+  public Optional<String> findPendingRestart(String database) {
+    return perform(database, SettingsChange::findPendingRestart);
+  }
+
+  @Override
+  public void restartServer(String database, String group) {
+    List<String> maintenance = List.of("maintenance", MAINTENANCE, group);
+    try {
+      HaCommands.Output begun = commands.run(maintenance);
+      if (begun.exit() != 0) {
+        throw new NodeException("cannot begin the maintenance: " + begun.text().strip());
+      }
+      CompletableFuture<Void> restart =
+          CompletableFuture.runAsync(
+              () -> run(database, SettingsChange::restart), Threads.threadPerTask("restart"));
+      while (!hasEnded(restart)) {
+        commands.run(maintenance);
+      }
+    } finally {
+      commands.run(List.of("maintenance", "--off", group));
+    }
+  }
+
+  private static boolean hasEnded(CompletableFuture<Void> restart) {
+    try {
+      restart.get(RENEWAL_SECONDS, TimeUnit.SECONDS);
+      return true;
+    } catch (TimeoutException _) {
+      return false;
+    } catch (ExecutionException e) {
+      throw new NodeException(
+          String.valueOf(e.getCause() instanceof NodeException known ? known.getMessage() : e));
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      throw new NodeException("interrupted");
+    }
+  }
+}

@@ -1,0 +1,198 @@
+package heartbeat4j.tools.cluster;
+
+import static heartbeat4j.tools.cluster.DataNodeCheck.refusal;
+import static java.util.stream.Collectors.joining;
+
+import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.linux.database.SettingsChange;
+import heartbeat4j.tools.agent.NodeFile;
+import heartbeat4j.tools.agent.NodeReplication.Stored;
+import heartbeat4j.tools.agent.NodeSettings.Managed;
+import heartbeat4j.tools.agent.NodeSettings.Shared;
+import heartbeat4j.tools.remote.NodeException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The steps of {@code ha replica apply}. Each follows from the nodes' present files and servers, so
+ * a repeated command continues an interrupted one.
+ */
+final class ReplicaApply {
+  private final Coordinator coordinator;
+  private final DatabaseGroup group;
+  private final String database;
+  private final boolean restart;
+  private final boolean dryRun;
+
+  /** The data nodes with their files before the change, the primary last. */
+  private final Map<ClusterNode, Shared> nodes = new LinkedHashMap<>();
+
+  ReplicaApply(Coordinator coordinator, DatabaseGroup group, boolean restart, boolean dryRun) {
+    this.coordinator = coordinator;
+    this.group = group;
+    this.database = group.database().resource();
+    this.restart = restart;
+    this.dryRun = dryRun;
+  }
+
+  void run() {
+    readNodes();
+    ClusterNode local = coordinator.local();
+    List<String> errors = local.settings.findErrors(database);
+    if (!errors.isEmpty()) {
+      throw refusal(describe(local, errors) + "\ncorrect that, and run the command again");
+    }
+    boolean differs = printPlan();
+    if (dryRun) {
+      coordinator.print("Dry run: nothing was changed");
+      return;
+    }
+    ServerRestarts restarts = new ServerRestarts(coordinator, group, List.copyOf(nodes.keySet()));
+    if (restart) {
+      restarts.requireRunningGroup();
+    }
+    if (differs || restart) {
+      coordinator.confirm();
+    }
+    nodes.forEach(this::requireUnchanged);
+    try {
+      nodes.keySet().forEach(this::install);
+      nodes.keySet().forEach(this::reload);
+      if (restart) {
+        restarts.restartReplicas();
+      }
+    } catch (NodeException e) {
+      throw new NodeException(e.getMessage() + restoreOtherNodes());
+    }
+    if (restart) {
+      restarts.restartPrimary(managed());
+    } else {
+      restarts.printPending();
+    }
+  }
+
+  private void readNodes() {
+    List<String> names = group.line().owners();
+    if (!names.contains(coordinator.localName())) {
+      throw refusal(
+          "%s keeps no data; run the command on the node with the edit: %s"
+              .formatted(coordinator.localName(), String.join(" or ", names)));
+    }
+    Optional<String> primary =
+        coordinator.local().replication.readRecord(database).map(Stored::primary);
+    List<ClusterNode> locked = new ArrayList<>(coordinator.lockAll(names));
+    locked.sort(Comparator.comparing(it -> primary.equals(Optional.of(it.name))));
+    for (ClusterNode node : locked) {
+      Shared shared = node.settings.readShared(database);
+      if (shared.address().isEmpty() || node.postgresql.readPassword(database).isEmpty()) {
+        throw refusal(
+            "%s: it is not set up for replication; run %s"
+                .formatted(node.name, group.database().initCommand()));
+      }
+      nodes.put(node, shared);
+    }
+  }
+
+  private SettingsCopy copyTo(ClusterNode node) {
+    return new SettingsCopy(nodes.get(coordinator.local()), nodes.get(node));
+  }
+
+  /** Returns whether any file changes. */
+  private boolean printPlan() {
+    List<String> changes = new ArrayList<>();
+    for (ClusterNode node : nodes.keySet()) {
+      SettingsCopy copy = copyTo(node);
+      copy.changes()
+          .forEach(
+              (name, file) ->
+                  changes.add(
+                      "%s: %s %s%s"
+                          .formatted(
+                              node.name,
+                              ConfigText.printable(name),
+                              file.exists() ? "changes" : "is removed",
+                              copy.describeLines(name))));
+    }
+    changes.forEach(coordinator::print);
+    coordinator.print(
+        changes.isEmpty()
+            ? "The data nodes have the same files"
+            : "Each former file is kept in the configuration directory, as NAME"
+                + SettingsChange.BACKUP_SUFFIX);
+    if (nodes.values().stream().noneMatch(Shared::checksRules)) {
+      coordinator.print("warning: no server runs, so the access rules cannot be validated");
+    }
+    if (restart) {
+      coordinator.print(
+          "warning: a restart of the primary DISCONNECTS its clients. During that of the"
+              + " synchronous replica, commits have only one copy, or wait with alone=no");
+    }
+    return !changes.isEmpty();
+  }
+
+  private void requireUnchanged(ClusterNode node, Shared shown) {
+    Shared present = node.settings.readShared(database);
+    if (!new SettingsCopy(shown, present).changes().isEmpty()) {
+      throw refusal(node.name + ": its files have just been changed; run the command again");
+    }
+  }
+
+  private Managed managed() {
+    List<String> addresses =
+        group.line().owners().stream()
+            .map(it -> nodes.get(coordinator.connect(it)).address().orElseThrow())
+            .toList();
+    return new Managed(addresses, 2 * group.layout().deadtimeMillis(), restart);
+  }
+
+  private void install(ClusterNode node) {
+    Map<String, NodeFile> changes = copyTo(node).changes();
+    node.settings.installShared(database, changes, managed());
+    List<String> errors = node.settings.findErrors(database);
+    if (!errors.isEmpty()) {
+      throw new NodeException(
+          describe(node, errors)
+              + "\ninstall what is missing there, or give that host its own value in"
+              + " conf.d/local.conf");
+    }
+  }
+
+  private void reload(ClusterNode node) {
+    List<String> refusals = node.settings.reloadServer(database);
+    if (!refusals.isEmpty()) {
+      throw new NodeException(
+          describe(node, refusals)
+              + "\nthe cluster needs local sessions of postgres without a password"
+              + " (local all postgres peer)");
+    }
+    coordinator.print(node.name + ": reloaded");
+  }
+
+  private static String describe(ClusterNode node, List<String> errors) {
+    return errors.stream()
+        .map(it -> node.name + ": " + ConfigText.printable(it))
+        .collect(joining("\n"));
+  }
+
+  /** Returns a line for each node, and the next step. This node keeps the operator's edit. */
+  private String restoreOtherNodes() {
+    StringBuilder report = new StringBuilder();
+    for (ClusterNode node : nodes.keySet()) {
+      if (copyTo(node).changes().isEmpty()) {
+        continue;
+      }
+      try {
+        node.settings.restoreShared(database, managed());
+        node.settings.reloadServer(database);
+        report.append("\n").append(node.name).append(": it has its former files");
+      } catch (NodeException e) {
+        report.append("\n").append(e.getMessage()).append("; it may still have the new files");
+      }
+    }
+    return report + "\ncorrect the cause, and run the command again";
+  }
+}

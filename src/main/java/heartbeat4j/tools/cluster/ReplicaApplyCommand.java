@@ -1,0 +1,39 @@
+package heartbeat4j.tools.cluster;
+
+import heartbeat4j.tools.common.CompletionPlaceholders;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code ha replica apply}: gives this node's PostgreSQL settings to the other data nodes. */
+@Command(
+    name = "apply",
+    description = {
+      "Copy this node's PostgreSQL settings to the other data nodes.",
+      "Run it where you have edited the files, or used ALTER SYSTEM. It shows the differences, asks"
+          + " first, validates the files on every node, and reloads the servers. A file with the"
+          + " word local in its name, such as conf.d/local.conf, stays on its host."
+    })
+public final class ReplicaApplyCommand extends ClusterCommand {
+  @Parameters(
+      arity = "0..1",
+      paramLabel = "NAME",
+      completionCandidates = CompletionPlaceholders.Groups.class,
+      description = "The database or its group; required if there are several databases.")
+  private String name = "";
+
+  @Option(
+      names = "--restart",
+      description =
+          "Also restart the servers that need it, the replicas first, without a failover.")
+  private boolean restart;
+
+  @Option(names = "--dry-run", description = "Show the differences, but change nothing.")
+  private boolean dryRun;
+
+  @Override
+  void run(Coordinator coordinator) {
+    DatabaseGroup group = DatabaseGroup.find(coordinator.local().replication.layout(), name);
+    new ReplicaApply(coordinator, group, restart, dryRun).run();
+  }
+}

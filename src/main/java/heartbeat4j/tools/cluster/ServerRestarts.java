@@ -1,0 +1,90 @@
+package heartbeat4j.tools.cluster;
+
+import heartbeat4j.tools.agent.NodeSettings.Managed;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Restarts the servers whose settings need that, one at a time and each in its role.
+ *
+ * <p>The replicas come first: they try the settings, and need a raised limit such as
+ * max_connections before the primary has it. They can take a lowered one only after the primary.
+ */
+record ServerRestarts(Coordinator coordinator, DatabaseGroup group, List<ClusterNode> nodes) {
+  /** The maintenance of an interrupted command has expired after this many polls. */
+  private static final int POLLS_MAX = 60;
+
+  void requireRunningGroup() {
+    for (int polls = 0; !isGroupRunning(); polls++) {
+      if (polls == 0) {
+        coordinator.print("Waiting until group " + group.name() + " runs outside maintenance");
+      } else if (polls == POLLS_MAX) {
+        throw DataNodeCheck.refusal(
+            "the group must run for a restart; see ha status, or omit --restart");
+      }
+      coordinator.pause();
+    }
+  }
+
+  private boolean isGroupRunning() {
+    String name = group.line().group();
+    return coordinator.local().control.status().filter(it -> it.isRunning(name)).isPresent();
+  }
+
+  void printPending() {
+    List<String> lines =
+        nodes.stream()
+            .flatMap(
+                node ->
+                    findPending(node).map(it -> node.name + ": needs a restart for " + it).stream())
+            .toList();
+    if (!lines.isEmpty()) {
+      coordinator.print(String.join("\n", lines) + "\nRun the command again with --restart");
+    }
+  }
+
+  void restartReplicas() {
+    awaitProtection();
+    for (ClusterNode node : nodes) {
+      if (!node.equals(primary())) {
+        restartIfPending(node);
+      }
+    }
+  }
+
+  /** Also restarts the replicas that can now take a lower limit, and prints the status. */
+  void restartPrimary(Managed managed) {
+    String database = group.database().resource();
+    ClusterNode primary = primary();
+    restartIfPending(primary);
+    for (ClusterNode node : nodes) {
+      if (!node.equals(primary)) {
+        node.settings.installShared(database, Map.of(), managed);
+        restartIfPending(node);
+      }
+    }
+    new Convergence(coordinator, nodes).awaitReplicationOf(database);
+  }
+
+  private ClusterNode primary() {
+    return coordinator.connect(group.requireOwner(coordinator.local()));
+  }
+
+  private void restartIfPending(ClusterNode node) {
+    Optional<String> pending = findPending(node);
+    if (pending.isPresent()) {
+      coordinator.print("%s: restarting PostgreSQL for %s".formatted(node.name, pending.get()));
+      node.settings.restartServer(group.database().resource(), group.line().group());
+      awaitProtection();
+    }
+  }
+
+  private Optional<String> findPending(ClusterNode node) {
+    return node.settings.findPendingRestart(group.database().resource());
+  }
+
+  private void awaitProtection() {
+    new Convergence(coordinator, nodes).awaitProtectionOf(group);
+  }
+}
