@@ -101,6 +101,9 @@ public final class SettingsChange {
     List<String> errors =
         new ArrayList<>(
             findCauses(UnmetCondition.Kind.RELOAD_IGNORED, UnmetCondition.Kind.RESTART_WOULD_FAIL));
+    new ManagedSettings(cluster)
+        .findConflict(cluster.data() == Data.REPLICA)
+        .ifPresent(errors::add);
     String program = instance.programDirectory().resolve("postgres").toString();
     String data = cluster.dataDirectory().toString();
     List<String> command =

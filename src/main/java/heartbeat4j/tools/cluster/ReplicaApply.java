@@ -47,11 +47,12 @@ final class ReplicaApply {
       throw refusal(describe(local, errors) + "\ncorrect that, and run the command again");
     }
     boolean differs = printPlan();
+    ServerRestarts restarts = new ServerRestarts(coordinator, group, List.copyOf(nodes.keySet()));
     if (dryRun) {
+      restarts.printPending();
       coordinator.print("Dry run: nothing was changed");
       return;
     }
-    ServerRestarts restarts = new ServerRestarts(coordinator, group, List.copyOf(nodes.keySet()));
     if (restart) {
       restarts.requireRunningGroup();
     }

@@ -64,7 +64,7 @@ record ServerRestarts(Coordinator coordinator, DatabaseGroup group, List<Cluster
         restartIfPending(node);
       }
     }
-    new Convergence(coordinator, nodes).awaitReplicationOf(database);
+    new Convergence(coordinator, List.of(coordinator.local())).awaitReplicationOf(database);
   }
 
   private ClusterNode primary() {

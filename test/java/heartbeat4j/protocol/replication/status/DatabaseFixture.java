@@ -52,6 +52,7 @@ public final class DatabaseFixture {
   private final Map<NodeName, String> details = new TreeMap<>();
   private final Map<NodeName, List<UnmetCondition>> unmet = new TreeMap<>();
   private final Map<NodeName, SortedMap<ServerReadiness.Aspect, Long>> checksums = new TreeMap<>();
+  private final Map<NodeName, SortedMap<Integer, String>> settings = new TreeMap<>();
   private final Set<NodeName> dead = new TreeSet<>();
   private final Set<NodeName> blank = new TreeSet<>();
   private final Set<NodeName> emptied = new TreeSet<>();
@@ -94,6 +95,12 @@ public final class DatabaseFixture {
 
   DatabaseFixture checksum(NodeName node, ServerReadiness.Aspect aspect, long value) {
     checksums.computeIfAbsent(node, _ -> new TreeMap<>()).put(aspect, value);
+    return this;
+  }
+
+  DatabaseFixture settings(NodeName node, ServerReadiness readiness) {
+    checksums.put(node, readiness.checksums());
+    settings.put(node, readiness.settings());
     return this;
   }
 
@@ -255,7 +262,7 @@ public final class DatabaseFixture {
             unmet.getOrDefault(node, List.of()),
             checksums.getOrDefault(node, new TreeMap<>()),
             List.of(),
-            new TreeMap<>()),
+            settings.getOrDefault(node, new TreeMap<>())),
         node.equals(ALICE) ? keptLog : KeptLog.NONE);
   }
 }

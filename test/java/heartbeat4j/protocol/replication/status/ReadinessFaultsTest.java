@@ -8,13 +8,17 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.protocol.model.status.DatabaseStatus.Note;
 import heartbeat4j.protocol.model.status.StatusProblem;
 import heartbeat4j.protocol.model.status.StatusProblem.Code;
 import heartbeat4j.protocol.replication.model.ServerCondition;
+import heartbeat4j.protocol.replication.model.ServerReadiness;
 import heartbeat4j.protocol.replication.model.ServerReadiness.Aspect;
 import heartbeat4j.protocol.replication.model.UnmetCondition.Kind;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** How the status words the unmet conditions and the differences of the data nodes. */
@@ -84,6 +88,40 @@ class ReadinessFaultsTest {
     assertEquals(Code.DATABASE_NODES_DIFFER, onlyProblem().code());
     assertTrue(onlyProblem().text().contains("pg_hba.conf"));
     assertTrue(cluster.document().databases().getFirst().synchronous());
+  }
+
+  @Test
+  void differingSettingsAndPendingRestartsAreNotesWithoutAWarning() {
+    ServerReadiness alice = withSettings(Map.of(1, "port", 2, "work_mem", 3, "jit"));
+    ServerReadiness bob = withSettings(Map.of(1, "port", 4, "work_mem", 5, "timezone"));
+    cluster
+        .settings(ALICE, alice.comparedWith(List.of(bob)))
+        .settings(BOB, bob.comparedWith(List.of(alice)))
+        .unmet(BOB, Kind.RESTART_PENDING, "shared_buffers", "restart it");
+
+    assertEquals(List.of(), cluster.document().problems());
+    assertEquals(
+        List.of(
+            "the settings of the data nodes differ in jit, timezone, work_mem",
+            "the server on bob needs a restart for changed settings (shared_buffers)"),
+        cluster.document().databases().getFirst().notes().stream().map(Note::text).toList());
+    assertEquals(List.of(), cluster.document().databases().getFirst().redacted("").notes());
+  }
+
+  @Test
+  void equalSettingsTakeNoRoomInAReport() {
+    ServerReadiness readiness = withSettings(Map.of(1, "port"));
+
+    assertEquals(
+        Map.of(), readiness.comparedWith(List.of(readiness, ServerReadiness.NONE)).settings());
+  }
+
+  private static ServerReadiness withSettings(Map<Integer, String> settings) {
+    return new ServerReadiness(
+        List.of(),
+        new TreeMap<>(Map.of(Aspect.SETTINGS, (long) settings.hashCode())),
+        List.of(),
+        new TreeMap<>(settings));
   }
 
   @Test
