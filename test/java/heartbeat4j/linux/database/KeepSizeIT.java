@@ -58,8 +58,8 @@ class KeepSizeIT extends ServerPair {
       bob.copyAndFollow(alice);
       bob.done(new DriverOperation.Stop());
       alice.driver.keepLog(true);
-      awaitTrue("half of the disk is kept", () -> kept() == 48);
-      alice.await(it -> it.keptLogBytes() == 48 << 20);
+      awaitTrue("half of what max_wal_size leaves is kept", () -> kept() == 44);
+      alice.await(it -> it.keptLogBytes() == 44 << 20);
 
       writeLog(40);
       bob.follow(alice);

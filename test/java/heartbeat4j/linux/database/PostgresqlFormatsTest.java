@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -59,16 +60,47 @@ class PostgresqlFormatsTest {
   }
 
   @Test
-  void defaultsKeepTheOperatorsAddressesAndLog() throws IOException {
-    Duration timeout = Duration.ofSeconds(6);
-    Map<String, String> plain = ReplicationDefaults.settings(config("wal_keep_size=512"), timeout);
-    Map<String, String> tuned =
-        ReplicationDefaults.settings(
-            config("wal_keep_size = 2GB\nlisten_addresses = 'localhost, 192.0.2.1'"), timeout);
+  void defaultsGiveWayToEveryValueThatWorks() throws IOException {
+    assertEquals(
+        "{listen_addresses=*, wal_log_hints=on, hot_standby=on, wal_retrieve_retry_interval=200ms,"
+            + " wal_sender_timeout=6000ms, wal_receiver_timeout=6000ms}",
+        defaults("wal_keep_size = 512").toString());
+    assertEquals(
+        Map.of(),
+        defaults(
+            """
+            listen_addresses = 'localhost, 192.0.2.1'
+            wal_level = logical
+            wal_log_hints = true
+            hot_standby = 1
+            wal_retrieve_retry_interval = 5s
+            wal_sender_timeout = 60s
+            wal_receiver_timeout = 0.5min
+            """));
+  }
 
-    assertFalse(plain.containsKey("wal_keep_size"));
-    assertEquals("*", plain.get("listen_addresses"));
-    assertFalse(tuned.containsKey("wal_keep_size") || tuned.containsKey("listen_addresses"));
+  @Test
+  void valuesThatDefeatReplicationAreReplaced() throws IOException {
+    for (String line :
+        List.of(
+            "listen_addresses = ''",
+            "listen_addresses = 'localhost, ::1'",
+            "listen_addresses = 'localhost,192.0.2.77'",
+            "wal_level = Minimal",
+            "max_wal_senders = 0",
+            "wal_log_hints = no",
+            "hot_standby = off",
+            "wal_sender_timeout = 0",
+            "wal_receiver_timeout = '0 s'")) {
+      assertTrue(defaults(line).containsKey(line.split(" ", 2)[0]), line);
+    }
+    for (String value : List.of("0.0.0.0", "*", "db.example", "2001:db8::1")) {
+      assertFalse(defaults("listen_addresses = '" + value + "'").containsKey("listen_addresses"));
+    }
+  }
+
+  private Map<String, String> defaults(String text) throws IOException {
+    return DerivedFiles.findDefaults(config(text), List.of("192.0.2.1"), Duration.ofSeconds(6));
   }
 
   private PostgresqlConfig config(String text) throws IOException {
@@ -78,7 +110,7 @@ class PostgresqlFormatsTest {
 
   @Test
   void accessRulesComeFirstAndReplaceTheirPredecessors() throws IOException {
-    String old = AccessRules.withManagedBlock("local all all peer\n", List.of("192.0.2.9"));
+    String old = AccessRules.withManagedBlock("local all all peer\n", List.of("192.0.2.9"), true);
 
     assertEquals(
         """
@@ -90,8 +122,51 @@ class PostgresqlFormatsTest {
         # END heartbeat
         local all all peer
         """,
-        AccessRules.withManagedBlock(old, List.of("192.0.2.1", "2001:db8::1")));
-    assertThrows(IOException.class, () -> AccessRules.withManagedBlock("", List.of("all")));
+        AccessRules.withManagedBlock(old, List.of("192.0.2.1", "2001:db8::1"), true));
+    assertThrows(IOException.class, () -> AccessRules.withManagedBlock("", List.of("all"), true));
+  }
+
+  @Test
+  void blockStaysBehindTheRulesThatTheOperatorHasPutFirst() throws IOException {
+    List<String> nodes = List.of("192.0.2.1", "2001:db8::1");
+    String rules =
+        "host all all 192.0.2.7/32 reject\n" + AccessRules.withManagedBlock("", nodes, true);
+
+    assertEquals(nodes, AccessRules.addressesIn(rules));
+    assertEquals(rules, AccessRules.withManagedBlock(rules, nodes, true));
+  }
+
+  @Test
+  void blockRejectsConnectionsWithoutTlsWhereTheOperatorDoes() throws IOException {
+    String tlsOnly = "host all all 127.0.0.1/32 md5\nhostssl shop shop all md5\n";
+
+    assertEquals(List.of("all"), rejectedWithoutTls("hostnossl all all all reject # x", false));
+    assertEquals(
+        List.of("10.0.0.0 255.0.0.0", "::/0"),
+        rejectedWithoutTls(
+            "hostnossl replication all 10.0.0.0 255.0.0.0 reject\n hostnossl\tall all ::/0 reject",
+            true));
+    assertEquals(List.of("all"), rejectedWithoutTls(tlsOnly, true));
+    assertEquals(
+        List.of("all"),
+        rejectedWithoutTls(AccessRules.withManagedBlock(tlsOnly, List.of(), true), false));
+    assertEquals(List.of(), rejectedWithoutTls(tlsOnly, false));
+    for (String rules :
+        List.of(
+            "host all all all reject",
+            "#hostnossl all all all reject\n# hostssl all all all md5",
+            "hostnossl shop all all reject\nhostnossl all shop all reject",
+            tlsOnly + "host replication all samenet md5")) {
+      assertEquals(List.of(), rejectedWithoutTls(rules, true), rules);
+    }
+  }
+
+  private static List<String> rejectedWithoutTls(String rules, boolean ssl) throws IOException {
+    return Pattern.compile("hostnossl replication,postgres heartbeat_replication (.*) reject")
+        .matcher(AccessRules.withManagedBlock(rules, List.of("192.0.2.1"), ssl))
+        .results()
+        .map(it -> it.group(1))
+        .toList();
   }
 
   @Test

@@ -202,7 +202,8 @@ class PostgresqlSafetyIT {
 
     Path rules = Files.writeString(foreign.resolve("rules"), "of root\n");
     bob.configure("hba_file = '%s'\n".formatted(rules));
-    assertThrows(IOException.class, () -> bob.setup.prepareHost(List.of(), TIMEOUT, "password"));
+    assertThrows(
+        IOException.class, () -> bob.setup.prepareHost(List.of("127.0.0.1"), TIMEOUT, "password"));
     assertEquals("of root\n", Files.readString(rules));
   }
 

@@ -126,7 +126,7 @@ final class DataRewind {
       LogPosition end = new WalDirectory(cluster).findEnd().orElse(LogPosition.NONE);
       if (!data.wasShutDownCleanly()
           || (data.wasReplica() && data.recoveryOffset() < end.offset())) {
-        new ManagedSettings(cluster).raiseLimits(data);
+        new DerivedFiles(cluster).update();
         cluster.createStandbySignal();
         replayLog(end);
       }

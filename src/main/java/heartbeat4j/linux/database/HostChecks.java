@@ -1,10 +1,12 @@
 package heartbeat4j.linux.database;
 
 import heartbeat4j.linux.DurableFile;
+import heartbeat4j.linux.database.PostgresqlConfig.Assignment;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.status.StatusProblem;
 import heartbeat4j.protocol.replication.model.DatabaseState.Data;
 import heartbeat4j.protocol.replication.model.UnmetCondition;
+import heartbeat4j.protocol.replication.model.UnmetCondition.Kind;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
@@ -13,6 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.StringJoiner;
 import java.util.stream.Stream;
 
 /** The checks of a node that need no session, because they concern its files and programs. */
@@ -100,8 +103,39 @@ record HostChecks(PostgresqlCluster cluster, NodeName self) {
                             + " directory")
                         .formatted(it, self)))
         .ifPresent(unmet::add);
+    unmet.addAll(findOverrides());
     new ArchiveBacklog(cluster).findOverdue(self).ifPresent(unmet::add);
     return unmet;
+  }
+
+  /** Only the values of limits are quoted, because others could hold a password. */
+  private List<UnmetCondition> findOverrides() {
+    PostgresqlConfig config = cluster.config();
+    StringJoiner limits = new StringJoiner(", ");
+    StringJoiner others = new StringJoiner(", ");
+    for (Assignment own : config.filter(Assignment::isInOwnFile).assignments()) {
+      Optional<Assignment> theirs = config.operators().find(own.name());
+      if (own.file().endsWith(ManagedSettings.LIMITS)) {
+        String instead = theirs.map(it -> it.value() + " in " + it.file()).orElse("the default");
+        limits.add("%s is %s instead of %s".formatted(own.name(), own.value(), instead));
+      } else if (!theirs.equals(config.find(own.name()))) {
+        theirs.ifPresent(it -> others.add(it.name() + " in " + it.file()));
+      }
+    }
+    String limited =
+        config
+            .find("listen_addresses")
+            .filter(it -> !it.value().matches("127\\S+|(.*[ ,])?(\\*|0\\.0\\.0\\.0|::)([ ,].*)?"))
+            .map(it -> it.name() + " in " + it.file())
+            .orElse("");
+    String restart = "to use the configured value, " + runOn(self, "ha replica apply --restart");
+    String star = "set it to '*', unless it has the virtual IP and net.ipv4.ip_nonlocal_bind is 1";
+    return Stream.of(
+            new UnmetCondition(Kind.LIMIT_INHERITED, limits.toString(), restart),
+            new UnmetCondition(Kind.SETTING_OVERRIDDEN, others.toString(), "remove it there"),
+            new UnmetCondition(Kind.ADDRESSES_LIMITED, limited, star))
+        .filter(it -> !it.cause().isEmpty())
+        .toList();
   }
 
   /** A hint for when {@link #trySettings} is due; root may still be able to write. */

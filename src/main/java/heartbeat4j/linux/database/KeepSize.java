@@ -1,9 +1,7 @@
 package heartbeat4j.linux.database;
 
-import heartbeat4j.linux.database.PostgresqlConfig.Assignment;
 import java.io.IOException;
-import java.nio.file.Path;
-import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -16,10 +14,7 @@ record KeepSize(PostgresqlCluster cluster) {
   static final long RAISED = 32 << 10;
 
   private static final String NAME = "wal_keep_size";
-  private static final String FILE = "zz-heartbeat-log.conf";
-
-  /** The sign marks the driver's value, because ALTER SYSTEM would not keep a comment. */
-  private static final Pattern OWN_VALUE = Pattern.compile("\\+[0-9]+MB");
+  static final String FILE = "zz-heartbeat-log.conf";
 
   private static final Pattern SIZE =
       Pattern.compile("\\s*\\+?([0-9]+(?:\\.[0-9]*)?)\\s*(\\w*)\\s*");
@@ -42,13 +37,10 @@ record KeepSize(PostgresqlCluster cluster) {
     return slightRise ? present : size;
   }
 
-  /**
-   * Half of the room, and less if that would leave too little for the log between two checkpoints.
-   * On such a disk, PostgreSQL's own max_wal_size permits more than a quarter anyway.
-   */
+  /** Half of the room that the log between two checkpoints leaves. */
   private long boundFor(long room) {
     long betweenCheckpoints = mebibytes(cluster.config().value("max_wal_size").orElse("1GB"));
-    return Math.clamp(room - betweenCheckpoints, room / 4, room / 2);
+    return Math.max(0, room - betweenCheckpoints) / 2;
   }
 
   /** Whether the log takes more than half of its room. */
@@ -64,61 +56,22 @@ record KeepSize(PostgresqlCluster cluster) {
     return new DiskLayout(cluster).sizeOf(cluster.walDirectory()) >> 20;
   }
 
-  /** Gives a node its first value, and leaves any later one to the daemon. */
-  void initialize() throws IOException {
-    if (!PathStamp.exists(managedFile(FILE))) {
-      store(USUAL);
-    }
+  /** Adapts the file to the operator's value. Only the daemon knows whether to raise the size. */
+  boolean refresh() throws IOException {
+    Optional<String> own = cluster.config().filter(it -> it.file().endsWith(FILE)).value(NAME);
+    return store(own.isPresent() ? mebibytes(own.get()) : fit(USUAL));
   }
 
-  /** Returns whether a file has changed. */
+  /** Returns whether the file has changed. The sign marks the value as the driver's. */
   boolean store(long size) throws IOException {
-    List<Assignment> all = assignmentsIn(cluster.config());
-    long operators =
-        all.reversed().stream()
-            .filter(it -> !isOwn(it))
-            .findFirst()
-            .map(it -> mebibytes(it.value()))
-            .orElse(0L);
-    Optional<String> value = Optional.of("+" + size + "MB").filter(_ -> size > operators);
-    if (configured() == Math.max(size, operators)
-        && all.stream().filter(this::isOwn).allMatch(it -> value.equals(Optional.of(it.value())))) {
-      return false;
-    }
-    String line = value.map(it -> PostgresqlConfig.formatLine(NAME, it)).orElse("");
-    cluster.write(managedFile(FILE), ManagedSettings.HEADER + line, PostgresqlCluster.PUBLIC_MODE);
+    long operators = mebibytes(cluster.config().operators().value(NAME).orElse("0"));
     ManagedSettings settings = new ManagedSettings(cluster);
-    settings.replaceLines(managedFile(ManagedSettings.GENERAL), this::isOwn, "");
-    // Only the last line of that file outranks ALTER SYSTEM, and the files that follow ours.
-    boolean overridden =
-        assignmentsIn(cluster.readConfig()).stream()
-            .dropWhile(it -> !it.file().equals(managedFile(FILE)))
-            .anyMatch(it -> !isOwn(it));
-    settings.replaceLines(
-        cluster.dataDirectory().resolve(PostgresqlConfig.AUTO_FILE),
-        this::isOwn,
-        overridden ? line : "");
-    return true;
-  }
-
-  /** Unlike {@link #store}, this needs no free space. */
-  void remove() throws IOException {
-    cluster.files().delete(managedFile(FILE));
-  }
-
-  /** Release 4.4.0 has written a constant into the file with the general settings. */
-  private boolean isOwn(Assignment assignment) {
-    return assignment.name().equals(NAME)
-        && (OWN_VALUE.matcher(assignment.value()).matches()
-            || assignment.file().equals(managedFile(ManagedSettings.GENERAL)));
-  }
-
-  private Path managedFile(String name) {
-    return new ManagedSettings(cluster).directory().resolve(name);
-  }
-
-  private static List<Assignment> assignmentsIn(PostgresqlConfig config) {
-    return config.assignments().stream().filter(it -> it.name().equals(NAME)).toList();
+    boolean changed =
+        settings.update(FILE, size > operators ? Map.of(NAME, "+" + size + "MB") : Map.of(), "");
+    if (changed) {
+      settings.outrankOperator();
+    }
+    return changed;
   }
 
   private static long mebibytes(String size) {

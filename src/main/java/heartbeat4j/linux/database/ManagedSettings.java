@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Writes the driver's files in conf.d, whose names make the server read them last. */
 final class ManagedSettings {
@@ -28,9 +29,9 @@ final class ManagedSettings {
   private static final String STANDBY_NAMES = "synchronous_standby_names";
 
   /** A setting of which a replica needs at least its primary's value. */
-  private record Limit(String name, String controlLabel, long defaultValue) {}
+  record Limit(String name, String controlLabel, long defaultValue) {}
 
-  private static final List<Limit> REPLICA_LIMITS =
+  static final List<Limit> REPLICA_LIMITS =
       List.of(
           new Limit("max_connections", "max_connections", 100),
           new Limit("max_worker_processes", "max_worker_processes", 8),
@@ -143,7 +144,7 @@ final class ManagedSettings {
     RECOVERY_TARGETS.forEach(name -> defaults.put(name, ""));
     defaults.put(ReplicaTimeline.SETTING, "latest");
     removeOverrides(defaults.keySet());
-    PostgresqlConfig operators = cluster.readConfig().without(directory().resolve(UPSTREAM));
+    PostgresqlConfig operators = cluster.readConfig().operators();
     defaults.keySet().removeIf(name -> operators.find(name).isEmpty());
     return defaults;
   }
@@ -168,7 +169,7 @@ final class ManagedSettings {
     settings.remove(ReplicaTimeline.SETTING);
     timeline
         .map(String::valueOf)
-        .or(() -> config.without(file).find(ReplicaTimeline.SETTING).map(_ -> "latest"))
+        .or(() -> config.operators().find(ReplicaTimeline.SETTING).map(_ -> "latest"))
         .ifPresent(it -> settings.put(ReplicaTimeline.SETTING, it));
     write(UPSTREAM, settings);
   }
@@ -182,8 +183,9 @@ final class ManagedSettings {
 
   private Map<String, String> upstreamSettings(PostgresqlConfig config) {
     Map<String, String> settings = new LinkedHashMap<>();
-    config.assignments().stream()
-        .filter(it -> it.file().equals(directory().resolve(UPSTREAM)))
+    config
+        .only(directory().resolve(UPSTREAM))
+        .assignments()
         .forEach(it -> settings.put(it.name(), it.value()));
     return settings;
   }
@@ -204,56 +206,44 @@ final class ManagedSettings {
                     > sample.limitsIfPaused().get(i));
   }
 
+  /** Returns whether the file has changed. An empty one is deleted, which needs no free space. */
+  boolean update(String name, Map<String, String> settings, String comment) throws IOException {
+    Path file = directory().resolve(name);
+    String former = cluster.read(file).orElse("");
+    if (settings.isEmpty() && comment.isEmpty()) {
+      cluster.files().delete(file);
+      return !former.isEmpty();
+    }
+    return cluster.update(file, former, format(settings) + comment, PostgresqlCluster.PUBLIC_MODE);
+  }
+
   /**
-   * Sets each limit that is lower than the primary's value, as far as the control file knows it.
-   * Returns whether one has risen, which takes effect at the next start.
+   * Repeats each default, limit and kept size that the operator's line outranks at the end of the
+   * file of ALTER SYSTEM, which is read last. Returns whether that file has changed.
    */
-  boolean raiseLimits(ControlData control) throws IOException {
+  boolean outrankOperator() throws IOException {
     PostgresqlConfig config = cluster.readConfig();
-    PostgresqlConfig operators = config.without(directory().resolve(LIMITS));
-    Map<String, String> settings = new LinkedHashMap<>();
-    boolean risen = false;
-    for (Limit limit : REPLICA_LIMITS) {
-      long needed = control.setting(limit.controlLabel);
-      if (needed > operators.number(limit.name, limit.defaultValue)) {
-        settings.put(limit.name, Long.toString(needed));
-      }
-      risen |= needed > config.number(limit.name, limit.defaultValue);
-    }
-    storeLimits(settings);
-    return risen;
-  }
-
-  /**
-   * A promoted replica keeps its raised limits, since the clients need them. Each ends when the
-   * operator configures as much, or uses ALTER SYSTEM.
-   */
-  void removeObsoleteLimits() throws IOException {
-    Path file = directory().resolve(LIMITS);
-    PostgresqlConfig config = cluster.config();
-    Map<String, String> settings = new LinkedHashMap<>();
-    for (Limit limit : REPLICA_LIMITS) {
-      long value = config.number(limit.name, limit.defaultValue);
-      if (config.find(limit.name).filter(it -> it.file().equals(file)).isPresent()
-          && value > config.without(file).number(limit.name, limit.defaultValue)) {
-        settings.put(limit.name, Long.toString(value));
-      }
-    }
-    storeLimits(settings);
-  }
-
-  private void storeLimits(Map<String, String> settings) throws IOException {
-    if (settings.isEmpty()) {
-      cluster.files().delete(directory().resolve(LIMITS));
-    } else {
-      write(LIMITS, settings);
-    }
+    PostgresqlConfig unmarked = config.filter(it -> !it.isMarked());
+    Path auto = Path.of(config.value("data_directory").orElse(""), PostgresqlConfig.AUTO_FILE);
+    List<PostgresqlConfig.Assignment> wanted =
+        config.assignments().stream()
+            .filter(it -> Stream.of(GENERAL, LIMITS, KeepSize.FILE).anyMatch(it.file()::endsWith))
+            .filter(it -> !unmarked.find(it.name()).orElseThrow().isInOwnFile())
+            .map(it -> it.markedIn(auto))
+            .toList();
+    String missing =
+        wanted.stream()
+            .filter(it -> !config.find(it.name()).orElseThrow().equals(it))
+            .map(it -> PostgresqlConfig.formatLine(it.name(), it.value()))
+            .collect(joining());
+    return cluster.data().isUsable()
+        && replaceLines(auto, it -> it.isMarked() && !wanted.contains(it), missing);
   }
 
   /**
    * Stores the settings, removes those of ALTER SYSTEM, and fails if another file overrides one.
    */
-  void write(String fileName, Map<String, String> settings) throws IOException {
+  private void write(String fileName, Map<String, String> settings) throws IOException {
     Path file = directory().resolve(fileName);
     String text = format(settings);
     if (cluster.read(file).equals(Optional.of(text))) {
@@ -296,19 +286,12 @@ final class ManagedSettings {
   }
 
   /** Removes the matching assignments from a file, and appends the text. */
-  void replaceLines(Path file, Predicate<PostgresqlConfig.Assignment> removed, String text)
-      throws IOException {
-    List<String> lines = cluster.read(file).orElse("").lines().toList();
-    List<String> kept =
-        lines.stream()
-            .filter(it -> PostgresqlConfig.parseLine(it, file).filter(removed).isEmpty())
-            .toList();
-    if (kept.size() < lines.size() || !text.isEmpty()) {
-      boolean managed = file.startsWith(directory());
-      cluster.write(
-          file,
-          kept.stream().map(it -> it + "\n").collect(joining()) + text,
-          managed ? PostgresqlCluster.PUBLIC_MODE : PostgresqlCluster.PRIVATE_MODE);
-    }
+  private boolean replaceLines(
+      Path file, Predicate<PostgresqlConfig.Assignment> removed, String text) throws IOException {
+    String former = cluster.read(file).orElse("");
+    Predicate<String> kept = it -> PostgresqlConfig.parseLine(it, file).filter(removed).isEmpty();
+    String rest = former.lines().filter(kept).map(it -> it + "\n").collect(joining());
+    return !(text.isEmpty() && former.lines().allMatch(kept))
+        && cluster.update(file, former, rest + text, PostgresqlCluster.PRIVATE_MODE);
   }
 }

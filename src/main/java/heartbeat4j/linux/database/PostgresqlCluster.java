@@ -129,6 +129,10 @@ record PostgresqlCluster(
     return (int) config.number("port", 5432);
   }
 
+  Path rulesFile() {
+    return instance.configDirectory().resolve(config.value("hba_file").orElse("pg_hba.conf"));
+  }
+
   Path controlFile() {
     return dataDirectory.resolve("global/pg_control");
   }
@@ -289,6 +293,25 @@ record PostgresqlCluster(
   void write(Path file, String content, String mode) throws IOException {
     replace(file, content, mode);
     files().sync(Objects.requireNonNull(file.getParent()));
+  }
+
+  /** As {@link #write} for a file with other writers. Returns false if it is already right. */
+  boolean update(Path file, String former, String content, String mode) throws IOException {
+    if (content.equals(former)) {
+      return false;
+    }
+    Path temporary = file.resolveSibling("." + file.getFileName() + "." + System.nanoTime());
+    try {
+      files().create(temporary, content, mode);
+      if (!List.of(former, content).contains(read(file).orElse(""))) {
+        throw new IOException(file + " has been changed meanwhile; try again");
+      }
+      files().rename(temporary, file);
+    } finally {
+      files().delete(temporary);
+    }
+    files().sync(Objects.requireNonNull(file.getParent()));
+    return true;
   }
 
   /** As {@link #write}, but a power failure may undo it. */

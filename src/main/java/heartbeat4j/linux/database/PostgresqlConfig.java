@@ -12,6 +12,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -41,7 +42,22 @@ record PostgresqlConfig(
           "\\s*+([A-Za-z_][\\w.$]*+)\\s*+=?\\s*+(?:'((?:[^'\\\\]++|\\\\.|'')*+)'|([^\\s#']++))");
 
   /** One line of a file; the name is in lower case, and the value has no quotation marks. */
-  record Assignment(String name, String value, Path file) {}
+  record Assignment(String name, String value, Path file) {
+    boolean isInOwnFile() {
+      return String.valueOf(file.getFileName()).startsWith("zz-heartbeat");
+    }
+
+    /** The driver's line among those of ALTER SYSTEM, which keeps a spelling, but no comment. */
+    boolean isMarked() {
+      return file.endsWith(AUTO_FILE)
+          && (name + "=" + value).matches("(wal|max|hot|listen)_\\w+=(ON|REPLICA|\\+.*MB|\\S+ )");
+    }
+
+    Assignment markedIn(Path auto) {
+      String marked = value.matches("on|replica") ? value.toUpperCase(Locale.ROOT) : value + " ";
+      return new Assignment(name, value.startsWith("+") ? value : marked, auto);
+    }
+  }
 
   static PostgresqlConfig read(Path file, OwnerFiles files) throws IOException {
     Reader reader = new Reader(files);
@@ -169,10 +185,17 @@ record PostgresqlConfig(
     return value(name).filter(it -> it.matches("(?i)off?|f(a(l(se?)?)?)?|no?|0")).isPresent();
   }
 
-  /** The settings that would apply if the file did not exist. */
-  PostgresqlConfig without(Path file) {
-    return new PostgresqlConfig(
-        assignments.stream().filter(it -> !it.file.equals(file)).toList(), stamps, defects);
+  PostgresqlConfig only(Path file) {
+    return filter(it -> it.file.equals(file));
+  }
+
+  /** The settings that the driver has not written. */
+  PostgresqlConfig operators() {
+    return filter(it -> !it.isInOwnFile() && !it.isMarked());
+  }
+
+  PostgresqlConfig filter(Predicate<Assignment> kept) {
+    return new PostgresqlConfig(assignments.stream().filter(kept).toList(), stamps, defects);
   }
 
   boolean includes(Path path) {

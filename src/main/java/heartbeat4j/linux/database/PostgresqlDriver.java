@@ -30,7 +30,7 @@ final class PostgresqlDriver implements DatabaseDriver {
   private final ServerInspector inspector;
   private final ReservedConnection reserved = new ReservedConnection(monitor);
   private final BacklogArchiver archiver = new BacklogArchiver();
-  private final KeepSizeUpdater keepSize = new KeepSizeUpdater(control);
+  private final SettingsUpdater updater = new SettingsUpdater(control);
 
   /** The server that has last been asked to promote itself. Guarded by {@link #order}. */
   private Optional<ClusterProcesses.Entry> promoted = Optional.empty();
@@ -51,13 +51,14 @@ final class PostgresqlDriver implements DatabaseDriver {
   @Override
   public DatabaseState inspect(Cluster cluster) throws IOException {
     try {
-      DatabaseState state = inspector.inspect(cluster, keepSize.isRaised());
+      DatabaseState state = inspector.inspect(cluster, updater.isRaised());
       Optional<PostgresqlCluster> inspected = inspector.cluster();
       if (inspected.isPresent()) {
         reserved.update(inspected.get(), state, cluster);
         archiver.startIfDue(inspected.get());
-        if (state.isRunning() && !state.logEnd().equals(LogPosition.NONE)) {
-          keepSize.startIfDue(inspected.get());
+        if (state.data().isUsable() && !order.isLocked()) {
+          boolean running = state.isRunning() && !state.logEnd().equals(LogPosition.NONE);
+          updater.startIfDue(inspected.get(), running);
         }
       }
       return state;
@@ -68,7 +69,7 @@ final class PostgresqlDriver implements DatabaseDriver {
 
   @Override
   public void keepLog(boolean more) {
-    keepSize.setRaised(more);
+    updater.setRaised(more);
   }
 
   @Override
@@ -164,14 +165,13 @@ final class PostgresqlDriver implements DatabaseDriver {
       throw new IOException("the server runs as a primary");
     }
     boolean stuck = running && needsRestart(cluster);
-    ManagedSettings settings = new ManagedSettings(cluster);
-    settings.follow(address, self);
+    new ManagedSettings(cluster).follow(address, self);
     if (data == Data.PRIMARY) {
       control.removeLeftovers(cluster);
       new ArchiveBacklog(cluster).save();
       cluster.createStandbySignal();
     }
-    if (stuck || (running && settings.raiseLimits(ControlData.require(cluster)))) {
+    if (stuck) {
       control.stop(cluster);
     }
     control.reload(cluster);

@@ -206,7 +206,6 @@ public final class PostgresqlSetup {
     }
     PostgresqlCluster cluster = PostgresqlCluster.require(instance);
     writeManagedFiles(addresses, timeout, /* primaryRestarts= */ false);
-    new KeepSize(cluster.reloaded()).initialize();
     cluster.write(
         instance.passwordFile(), PASSWORD_PREFIX + password + "\n", PostgresqlCluster.PRIVATE_MODE);
     disableAutomaticStarts(cluster);
@@ -221,24 +220,10 @@ public final class PostgresqlSetup {
   public void writeManagedFiles(List<String> addresses, Duration timeout, boolean primaryRestarts)
       throws IOException {
     PostgresqlCluster cluster = PostgresqlCluster.require(instance);
-    cluster.config().requireComplete();
-    Path rulesFile =
-        cluster
-            .config()
-            .value("hba_file")
-            .map(Path::of)
-            .orElse(instance.configDirectory().resolve("pg_hba.conf"));
-    String rules =
-        cluster.read(rulesFile).orElseThrow(() -> new IOException(rulesFile + " does not exist"));
-    rules = AccessRules.withManagedBlock(rules, addresses);
-    ManagedSettings settings = new ManagedSettings(cluster);
-    PostgresqlConfig operators =
-        cluster.config().without(settings.directory().resolve(ManagedSettings.GENERAL));
-    settings.write(ManagedSettings.GENERAL, ReplicationDefaults.settings(operators, timeout));
-    cluster.write(rulesFile.toRealPath(), rules, "rw-r-----");
     if (primaryRestarts && cluster.data() == DatabaseState.Data.PRIMARY) {
-      cluster.files().delete(settings.directory().resolve(ManagedSettings.LIMITS));
+      new ManagedSettings(cluster).update(ManagedSettings.LIMITS, Map.of(), "");
     }
+    new DerivedFiles(cluster.reloaded()).update(addresses, timeout);
   }
 
   private void disableAutomaticStarts(PostgresqlCluster cluster) throws IOException {

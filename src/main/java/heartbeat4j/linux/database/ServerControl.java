@@ -113,11 +113,16 @@ final class ServerControl {
       throw new IOException(ServerPackage.describeChange(cluster.instance()));
     }
     removeLeftovers(cluster);
+    try {
+      new DerivedFiles(cluster).update();
+    } catch (IOException _) {
+      // The former files usually suffice, and the checks report a directory that is not writable.
+    }
     if (data == Data.REPLICA) {
-      prepareReplica(cluster);
+      cluster.createStandbySignal();
+      new ReplicaTimeline(cluster.reloaded()).coverLocalLog();
     } else {
       new ReplicaTimeline(cluster).clear();
-      new ManagedSettings(cluster).removeObsoleteLimits();
     }
     awaitUnitCleanup();
     PostgresqlInstance instance = cluster.instance();
@@ -151,13 +156,6 @@ final class ServerControl {
             "the server accepts no connections; see " + cluster.instance().logFile());
       }
     }
-  }
-
-  private static void prepareReplica(PostgresqlCluster cluster) throws IOException {
-    ControlData control = ControlData.require(cluster);
-    cluster.createStandbySignal();
-    new ManagedSettings(cluster).raiseLimits(control);
-    new ReplicaTimeline(cluster.reloaded()).coverLocalLog();
   }
 
   static Data requireUsable(PostgresqlCluster cluster) throws IOException {

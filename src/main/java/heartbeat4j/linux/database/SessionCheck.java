@@ -69,7 +69,7 @@ record SessionCheck(
           SELECT 'ACCESS_RULES', map_name, sys_name, pg_username FROM pg_ident_file_mappings;
           SELECT 'LISTENER', current_setting('port'), current_setting('ssl'),
             CASE WHEN addresses && '{*,0.0.0.0,::}' THEN -1 ELSE cardinality(addresses) END
-          FROM regexp_split_to_array(current_setting('listen_addresses'), '\\s*,\\s*') addresses;
+          FROM regexp_split_to_array(trim(current_setting('listen_addresses')), '[ ,]+') addresses;
           WITH files AS (SELECT DISTINCT ON (1) lower(name) AS name, setting FROM pg_file_settings
             ORDER BY 1, seqno DESC),
           needed AS (SELECT name, replace(regexp_replace(library, '^([^/]*)$', '$libdir/\\1'),

@@ -23,7 +23,7 @@ final class SetupSurvey {
         OR current_setting('max_wal_senders')::int < %d
         OR NOT (current_setting('wal_log_hints')::bool OR current_setting('data_checksums')::bool)
       """
-          .formatted(ReplicationDefaults.SENDERS_MIN);
+          .formatted(DerivedFiles.SENDERS_MIN);
 
   private static final Pattern WILDCARD =
       Pattern.compile("(^|,)\\s*(\\*|0\\.0\\.0\\.0|::)\\s*(,|$)");
@@ -96,7 +96,7 @@ final class SetupSurvey {
     List<String> row =
         PsqlSession.runOnce(cluster, control.localConnection(cluster), RESTART_QUERY, TIMEOUT)
             .getFirst();
-    return ReplicationDefaults.isOnlyLoopback(row.get(0)) || row.get(1).equals("t");
+    return DerivedFiles.excludesNodes(row.get(0), List.of()) || row.get(1).equals("t");
   }
 
   private long freeBytes() throws IOException {
@@ -109,10 +109,7 @@ final class SetupSurvey {
 
   private List<String> findConflicts(boolean prepared) throws IOException {
     List<String> conflicts = new ArrayList<>();
-    PostgresqlConfig operators =
-        config
-            .without(settings.directory().resolve(ManagedSettings.SYNCHRONOUS))
-            .without(settings.directory().resolve(ManagedSettings.UPSTREAM));
+    PostgresqlConfig operators = config.operators();
     for (String name : List.of("synchronous_standby_names", "primary_conninfo")) {
       operators
           .find(name)
@@ -154,7 +151,7 @@ final class SetupSurvey {
     config
         .find("listen_addresses")
         .filter(it -> it.file().endsWith(PostgresqlConfig.AUTO_FILE))
-        .filter(it -> !ReplicationDefaults.isOnlyLoopback(it.value()))
+        .filter(it -> !DerivedFiles.excludesNodes(it.value(), List.of()))
         .filter(it -> !WILDCARD.matcher(it.value()).find())
         .ifPresent(
             _ ->

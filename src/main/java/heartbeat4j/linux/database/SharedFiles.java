@@ -107,8 +107,7 @@ record SharedFiles(PostgresqlCluster cluster) {
   }
 
   private static boolean isManaged(Assignment line) {
-    return ROLE_SETTING.matcher(line.name()).matches()
-        || (line.name().equals("wal_keep_size") && line.value().startsWith("+"));
+    return ROLE_SETTING.matcher(line.name()).matches() || line.isMarked();
   }
 
   /** The value that these files give to each setting, except for those that describe the host. */

@@ -3,10 +3,11 @@ package heartbeat4j.linux.database;
 import heartbeat4j.linux.threads.Threads;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
-/** Adapts a running server's {@link KeepSize} to the rules and to its disk, in the background. */
-final class KeepSizeUpdater {
+/** Keeps the {@link DerivedFiles} and the {@link KeepSize} up to date, in the background. */
+final class SettingsUpdater {
   private static final Duration INTERVAL = Duration.ofSeconds(3);
 
   /** A longer checkpoint continues in the server. */
@@ -21,7 +22,12 @@ final class KeepSizeUpdater {
 
   private volatile long applied;
 
-  KeepSizeUpdater(ServerControl control) {
+  /** The files at the start of the last run, and at the last successful derivation. */
+  private List<Object> seen = List.of();
+
+  private volatile List<Object> derivedFrom = List.of();
+
+  SettingsUpdater(ServerControl control) {
     this.control = control;
   }
 
@@ -34,23 +40,37 @@ final class KeepSizeUpdater {
     return applied == KeepSize.RAISED;
   }
 
-  void startIfDue(PostgresqlCluster cluster) {
-    long size = wanted;
-    if (size > 0
-        && (size != applied || System.nanoTime() - endedAt >= INTERVAL.toNanos())
+  void startIfDue(PostgresqlCluster cluster, boolean running) throws IOException {
+    long size = running ? wanted : 0;
+    List<Object> files = List.of(cluster.config().assignments(), PathStamp.of(cluster.rulesFile()));
+    boolean changed = !files.equals(seen) || (size > 0 && size != applied);
+    if ((changed || System.nanoTime() - endedAt >= INTERVAL.toNanos())
         && worker.filter(it -> !Threads.hasEnded(it)).isEmpty()) {
-      worker = Threads.tryStart("database log", () -> run(cluster, size));
+      seen = files;
+      worker = Threads.tryStart("database settings", () -> run(cluster, files, size));
     }
   }
 
-  private void run(PostgresqlCluster cluster, long size) {
+  private void run(PostgresqlCluster cluster, List<Object> files, long size) {
     try {
-      update(cluster, size);
-      new DiskLayout(cluster).recordLogParent();
+      List<Object> inputs = List.of(files, PathStamp.of(cluster.controlFile()));
+      // A reload also applies the edits that the operator has not reloaded, so it needs a reason.
+      if (!inputs.equals(derivedFrom) && new DerivedFiles(cluster.reloaded()).update()) {
+        control.reload(cluster);
+      }
+      derivedFrom = inputs;
     } catch (IOException _) {
-      // The next update tries again, and the checks report settings that cannot be written.
+      // The next run tries again, and the checks report settings that cannot be written.
+    }
+    try {
+      if (size > 0) {
+        update(cluster, size);
+        new DiskLayout(cluster).recordLogParent();
+      }
+    } catch (IOException _) {
+      // As above.
     } finally {
-      applied = size;
+      applied = size > 0 ? size : applied;
       endedAt = System.nanoTime();
     }
   }
@@ -64,11 +84,11 @@ final class KeepSizeUpdater {
         return;
       }
     } catch (IOException e) {
-      // The settings may be on the disk that the log is filling.
+      // The settings may be on the disk that the log is filling. This deletes the file.
       if (!lower || !setting.isCrowded()) {
         throw e;
       }
-      setting.remove();
+      setting.store(0);
     }
     control.reload(cluster);
     if (lower && setting.isCrowded()) {
