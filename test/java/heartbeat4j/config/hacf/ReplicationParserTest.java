@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import heartbeat4j.config.ConfigResult;
 import heartbeat4j.config.FakeHostFacts;
 import heartbeat4j.config.TestConfig;
+import heartbeat4j.config.explain.Explanation;
 import heartbeat4j.config.model.Configuration;
 import heartbeat4j.config.model.DatabaseResource;
 import heartbeat4j.config.model.ReplicatedDatabase;
@@ -23,6 +24,7 @@ import heartbeat4j.protocol.model.resource.Verb;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -84,6 +86,35 @@ class ReplicationParserTest {
     assertEquals(
         expected,
         notes(result).stream().filter(it -> it.contains("to the left of the database")).count());
+  }
+
+  @Test
+  void missingClusterIsANoteExceptOnAWitness() {
+    Predicate<String> missing = it -> it.contains("this host has no cluster 15/main");
+    assertTrue(notes(check(MONITORED, GROUP)).stream().anyMatch(missing));
+
+    host.uname = "carol";
+    assertTrue(notes(check(MONITORED, GROUP)).stream().noneMatch(missing));
+
+    host.uname = "alice";
+    host.entries.put("/etc/postgresql/15/main", host.directoryEntry("/etc").orElseThrow());
+    assertTrue(notes(check(MONITORED, GROUP)).stream().noneMatch(missing));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"postgresql::15::main", "postgresql::main", "postgres::15/main", "pgsql::15/main"})
+  void exampleInTheAdviceIsNotMasked(String arguments) {
+    List<String> errors = errors(check(TRIO, "alice 198.51.100.50 primary::" + arguments));
+
+    assertOne("write for example " + RESOURCE, errors);
+  }
+
+  @Test
+  void explanationShowsTheOptionsInForce() {
+    assertTrue(
+        Explanation.of(accept("replication primary rewind=no timeout=77s"))
+            .contains(
+                "replication " + RESOURCE + " alone=yes timeout=77s rewind=no interface=eth0"));
   }
 
   @Test

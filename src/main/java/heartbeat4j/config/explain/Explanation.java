@@ -89,6 +89,15 @@ public final class Explanation {
         .respawnedPrograms()
         .forEach(client -> lines.add(describeRespawnedProgram(client)));
     lines.addAll(describeGroups());
+    for (var it : configuration.databases()) {
+      lines.add(
+          ("replication " + it.resource().name() + " alone=" + (it.alone() ? "yes" : "no"))
+              + (" timeout=" + ValueParser.formatDuration(it.timeout()))
+              + (" rewind="
+                  + (it.rewind() ? "yes" : "no")
+                  + " interface="
+                  + it.networkInterface()));
+    }
     lines.addAll(describeTimeouts());
     lines.addAll(describeAdvertisedTimeouts());
     lines.addAll(HealthExplanation.of(configuration, agents));

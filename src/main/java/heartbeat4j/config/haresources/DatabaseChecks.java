@@ -25,7 +25,6 @@ final class DatabaseChecks {
 
   private static final int VERSION_MIN = 15;
   private static final int MEMBERS_MIN = 3;
-  private static final String EXAMPLE = "primary::postgresql::15/main";
 
   private final ConfigDraft draft;
   private final HostFacts host;
@@ -54,7 +53,7 @@ final class DatabaseChecks {
                 + " %s",
             ConfigText.quoted(resource.text()),
             ConfigText.quoted(resource.arguments().getFirst()),
-            EXAMPLE);
+            DatabaseResource.EXAMPLE);
       }
     }
   }
@@ -77,7 +76,7 @@ final class DatabaseChecks {
     if (!instance.matches()) {
       place.error(
           "%s: expected the version and the name that pg_lsclusters shows; write for example %s",
-          quoted, EXAMPLE);
+          quoted, DatabaseResource.EXAMPLE);
     } else if (Double.parseDouble(instance.group(1)) < VERSION_MIN) {
       place.error(
           "%s: replication needs PostgreSQL %d or newer; upgrade the database first",
@@ -90,7 +89,7 @@ final class DatabaseChecks {
       databases.put(database, place);
       checkMembers(place, group, quoted);
       if (draft.mayRunHere(group)) {
-        warnIfStartedAtBoot(place, database);
+        checkLocalCluster(place, database);
       }
       List<Resource> left = group.resources().subList(0, group.resources().indexOf(resource));
       DatabaseResource.describeMisplaced(
@@ -119,12 +118,20 @@ final class DatabaseChecks {
   }
 
   /** Debian's postgresql.service starts each cluster whose start.conf says "auto". */
-  private void warnIfStartedAtBoot(Place place, DatabaseResource database) {
-    String startConf = "/etc/postgresql/" + database.instance() + "/start.conf";
+  private void checkLocalCluster(Place place, DatabaseResource database) {
+    String directory = "/etc/postgresql/" + database.instance();
+    String startConf = directory + "/start.conf";
     boolean automatic =
         host.readText(startConf).stream()
             .flatMap(String::lines)
             .anyMatch(line -> ConfigText.beforeAnyOf("#", line).strip().equals("auto"));
+    if (host.areFilesKnown() && host.directoryEntry(directory).isEmpty()) {
+      // A warning would change the exit code of ha check --strict.
+      place.note(
+          "this host has no cluster %s; correct the name as pg_lsclusters shows it, or create the"
+              + " cluster",
+          database.instance());
+    }
     if (automatic) {
       place.warn(
           "%s is also started at boot; on every node, write \"manual\" in %s",

@@ -16,6 +16,7 @@ import java.util.Optional;
 public record DatabaseResource(String driver, String instance) {
   public static final String SCRIPT = "primary";
   public static final String POSTGRESQL = "postgresql";
+  public static final String EXAMPLE = "primary::postgresql::15/main";
   private static final String MISPLACED =
       " is to the left of the database, so its restart also restarts the database; unless the"
           + " database needs it, move it to the right in haresources, and run ha apply";

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import heartbeat4j.config.diagnostics.Problems;
 import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.config.model.DatabaseResource;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -84,6 +85,9 @@ public final class MessageMasker implements Problems.Mask {
     secretsByLine
         .computeIfAbsent(new Position(file, line), this::indexSecrets)
         .ifPresent(values -> values.mark(bytes, masked));
+    if (bytes.endsWith("for example " + DatabaseResource.EXAMPLE)) {
+      masked.clear(bytes.length() - DatabaseResource.EXAMPLE.length(), bytes.length());
+    }
     return masked.isEmpty() ? message : replace(bytes, masked);
   }
 
