@@ -10,7 +10,6 @@ import heartbeat4j.linux.database.DatabaseDriver;
 import heartbeat4j.linux.database.PostgresqlSetup;
 import heartbeat4j.linux.link.Device;
 import heartbeat4j.linux.log.Log;
-import heartbeat4j.protocol.model.CheckName;
 import heartbeat4j.protocol.model.Generation;
 import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeName;
@@ -18,6 +17,7 @@ import heartbeat4j.protocol.model.Notice;
 import heartbeat4j.protocol.model.message.Message;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.protocol.model.step.Event;
 import java.io.IOException;
 import java.net.Inet6Address;
 import java.net.InetAddress;
@@ -98,8 +98,8 @@ final class RealReplicationHost implements ReplicationHost {
   }
 
   @Override
-  public void reportCheck(CheckName name, boolean passing, String detail) {
-    context.eventLoop().postWithoutBlocking(it -> it.onCheckFinished(now(), name, passing, detail));
+  public void reportCheck(Event.CheckFinished result) {
+    context.eventLoop().postWithoutBlocking(it -> it.onCheckFinished(now(), result));
   }
 
   @Override

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.config.model.DatabaseResource;
 import heartbeat4j.linux.database.DatabaseDriver;
-import heartbeat4j.protocol.model.CheckName;
 import heartbeat4j.protocol.model.Generation;
 import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeName;
@@ -12,6 +11,7 @@ import heartbeat4j.protocol.model.Notice;
 import heartbeat4j.protocol.model.message.Message;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.protocol.model.step.Event;
 import heartbeat4j.protocol.replication.model.ReplicationMessage;
 import heartbeat4j.protocol.replication.wire.ReplicationCodec;
 import java.nio.file.Path;
@@ -89,8 +89,8 @@ final class FakeReplicationHost implements ReplicationHost, CoreState {
   }
 
   @Override
-  public void reportCheck(CheckName name, boolean passing, String detail) {
-    checkResults.add(passing);
+  public void reportCheck(Event.CheckFinished result) {
+    checkResults.add(result.good());
   }
 
   @Override

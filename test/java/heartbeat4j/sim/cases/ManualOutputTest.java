@@ -22,6 +22,7 @@ import heartbeat4j.protocol.model.policy.HealthRules;
 import heartbeat4j.protocol.model.policy.Timing;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.status.StatusDocument;
+import heartbeat4j.protocol.model.step.Event;
 import heartbeat4j.protocol.ownership.ClusterSnapshot;
 import heartbeat4j.protocol.plan.Change;
 import heartbeat4j.protocol.plan.NoPlanException;
@@ -181,7 +182,9 @@ class ManualOutputTest {
     // The result of a real interface check; simulated checks report only an exit code.
     CheckName eth0 = new CheckName("eth0");
     String detail = "eth0" + ProductText.INTERFACE_HAS_CARRIER.text();
-    bob.input(engine -> engine.onCheckFinished(bob.moment(), eth0, true, detail));
+    bob.input(
+        engine ->
+            engine.onCheckFinished(bob.moment(), new Event.CheckFinished(eth0, true, detail)));
     return StatusDocuments.of(
         bob.status().orElseThrow(), bob.moment(), Verdicts.DAEMON, ages::ageMillis);
   }

@@ -12,6 +12,7 @@ import heartbeat4j.sim.world.World;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -93,6 +94,13 @@ class CurrentReplicaTest {
     database.runFor(5 * SECOND);
 
     assertCurrentFor(10, bob);
+  }
+
+  @Test
+  void standbyDrainsTheReaders() {
+    database.member(carol).orElseThrow().setAvoidedMembers(Set.of(carol), List.of());
+
+    assertCurrentFor(5, bob);
   }
 
   private long after(int seconds) {

@@ -13,7 +13,7 @@ public interface DaemonHost {
 
   void broadcast(ReplicationMessage message);
 
-  void reportEligibility(boolean eligible, String reason);
+  void reportEligibility(ReplicationAction.ReportEligibility result);
 
   boolean isStateDirectoryWritable();
 

@@ -9,6 +9,7 @@ import heartbeat4j.protocol.model.resource.JobId;
 import heartbeat4j.protocol.model.resource.ScriptResult;
 import heartbeat4j.protocol.model.resource.Verb;
 import heartbeat4j.protocol.model.step.Action;
+import heartbeat4j.protocol.model.step.Event;
 import heartbeat4j.protocol.replication.model.ReplicationAction;
 import heartbeat4j.protocol.replication.model.ReplicationMessage;
 import heartbeat4j.protocol.replication.model.ReplicationRequest;
@@ -73,7 +74,7 @@ public final class DatabaseDaemon implements DaemonHost {
     member.setAvoidedMembers(engine.standbyNodes(), engine.unhealthyPeers(ReplicatedGroup.NAME));
     if (reloaded || !engine.generation().equals(generation)) {
       generation = engine.generation();
-      eligibility.ifPresent(it -> reportEligibility(it.eligible(), it.reason()));
+      eligibility.ifPresent(this::reportEligibility);
     }
   }
 
@@ -147,11 +148,19 @@ public final class DatabaseDaemon implements DaemonHost {
   }
 
   @Override
-  public void reportEligibility(boolean eligible, String reason) {
-    eligibility = Optional.of(new ReplicationAction.ReportEligibility(eligible, reason));
+  public void reportEligibility(ReplicationAction.ReportEligibility result) {
+    eligibility = Optional.of(result);
     if (member.settings().keepsData()) {
       schedule(
-          0, () -> engine.onCheckFinished(now(), ReplicatedGroup.CHECK.name(), eligible, reason));
+          0,
+          () ->
+              engine.onCheckFinished(
+                  now(),
+                  new Event.CheckFinished(
+                      ReplicatedGroup.CHECK.name(),
+                      result.eligible(),
+                      result.reason(),
+                      result.expected())));
     }
   }
 

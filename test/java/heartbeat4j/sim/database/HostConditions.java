@@ -43,6 +43,9 @@ final class HostConditions {
   /** Each start takes this long, and makes progress all the time. */
   long recoveryNanos;
 
+  /** An inspection of the stopped server takes this long, because it reads the log. */
+  long logReadNanos;
+
   /** Cleared when the server ends. */
   boolean programReplaced;
 

@@ -289,9 +289,9 @@ final class RulesCluster implements Surroundings {
     }
 
     @Override
-    public void reportEligibility(boolean eligible, String reason) {
-      trace(host.name, "eligible " + eligible + " " + reason);
-      host.eligible = eligible;
+    public void reportEligibility(ReplicationAction.ReportEligibility result) {
+      trace(host.name, result.toString());
+      host.eligible = result.eligible();
     }
 
     @Override

@@ -234,8 +234,7 @@ public final class SimulatedMember {
       case ReplicationAction.Run(long id, DriverOperation operation) -> run(id, operation);
       case ReplicationAction.KeepLog(boolean more) -> server.keepLog(more);
       case ReplicationAction.Reply reply -> reply(reply);
-      case ReplicationAction.ReportEligibility(boolean eligible, String reason) ->
-          host.reportEligibility(eligible, reason);
+      case ReplicationAction.ReportEligibility result -> host.reportEligibility(result);
       case ReplicationAction.Log(Notice notice) ->
           database.trace(
               name(), notice.level().word() + ": " + notice.line() + " " + notice.reason());
@@ -275,7 +274,7 @@ public final class SimulatedMember {
     require(!inspecting, "%s inspects twice at once", name());
     inspecting = true;
     schedule(
-        database.duration(MILLISECOND),
+        database.duration(MILLISECOND) + (server.isRunning() ? 0 : server.host().logReadNanos),
         () -> {
           DatabaseState state = saboteur.forge(server.inspect());
           boolean silent = state.activity() == DatabaseState.Activity.UNRESPONSIVE;

@@ -7,6 +7,7 @@ import heartbeat4j.protocol.model.policy.HealthRules;
 import heartbeat4j.protocol.model.policy.Monitor;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.step.Event;
 import heartbeat4j.sim.sabotage.Sabotage;
 import java.util.List;
 import java.util.OptionalInt;
@@ -164,7 +165,9 @@ public final class SimulatedChecks {
             engine -> {
               world.verifier().requiredChecks().onResult(machine, check, good);
               engine.onCheckFinished(
-                  machine.moment(), check.name(), good, good ? "exit code 0" : "exit code 1");
+                  machine.moment(),
+                  new Event.CheckFinished(
+                      check.name(), good, good ? "exit code 0" : "exit code 1"));
             });
       }
       if (rules.failbackHours().isPresent()) {

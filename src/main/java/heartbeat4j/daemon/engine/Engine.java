@@ -289,8 +289,8 @@ public final class Engine implements EventLoop.Driven {
   }
 
   /** Reports the result of a health check. */
-  public void onCheckFinished(Moment now, CheckName name, boolean good, String detail) {
-    step(now, new Event.CheckFinished(name, good, detail));
+  public void onCheckFinished(Moment now, Event.CheckFinished result) {
+    step(now, result);
   }
 
   public void onCheckNotRun(Moment now, CheckName name, String detail) {

@@ -26,6 +26,7 @@ import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.status.NotifyStatus;
 import heartbeat4j.protocol.model.step.Action;
+import heartbeat4j.protocol.model.step.Event.CheckFinished;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -88,7 +89,8 @@ public final class HealthManager implements AutoCloseable {
 
   private void report(Engine engine, CheckName name, HealthProbe.Result result) {
     if (result.known()) {
-      engine.onCheckFinished(context.now(), name, result.healthy(), result.detail());
+      engine.onCheckFinished(
+          context.now(), new CheckFinished(name, result.healthy(), result.detail()));
     } else {
       engine.onCheckNotRun(context.now(), name, result.detail());
     }

@@ -68,8 +68,7 @@ final class Endpoints {
       return status.get().map(it -> ownerResponse(it, group)).orElse(STALLED);
     }
     if (path.startsWith(REPLICA)) {
-      String group = path.substring(REPLICA.length());
-      return status.get().map(it -> replicaResponse(it, group)).orElse(STALLED);
+      return status.get().map(it -> replicaResponse(it, path)).orElse(STALLED);
     }
     return switch (path) {
       case "/" -> pageResponse(status.get());
@@ -97,13 +96,15 @@ final class Endpoints {
         : Response.text(SC_SERVICE_UNAVAILABLE, "not the owner; state: " + group.cluster().local());
   }
 
-  private static Response replicaResponse(PublicStatus status, String name) {
-    String group = status.findGroup(name).map(ResourceGroup::name).orElse("");
+  private static Response replicaResponse(PublicStatus status, String path) {
+    String group =
+        status.findGroup(path.substring(REPLICA.length())).map(it -> it.name()).orElse("");
     var databases = status.databases().stream().filter(it -> it.group().equals(group)).toList();
     if (databases.isEmpty()) {
       return Response.text(SC_NOT_FOUND, "no such group with a replicated database");
     }
-    return databases.stream().allMatch(status::isServingReaders)
+    boolean member = status.operational() && status.quorate().orElse(true);
+    return (member && databases.stream().allMatch(it -> status.readable().contains(it.name())))
         ? Response.text(SC_OK, "replica")
         : Response.text(SC_SERVICE_UNAVAILABLE, "not a replica for readers; see ha replica");
   }

@@ -35,7 +35,7 @@ import java.util.function.UnaryOperator;
  * @param operational this node has joined the cluster and sends heartbeats
  * @param groups by public name, in haresources order
  * @param databases with the public names of their groups
- * @param currentReplicas the databases of which this node has a replica that keeps up
+ * @param readable the databases whose local replica keeps up, and is not in standby
  * @param quorate absent in a cluster of two nodes
  * @param votes how many nodes are in contact and how many are required; empty with two nodes
  * @param refused the number of refused packets, by reason
@@ -49,7 +49,7 @@ record PublicStatus(
     List<Node> nodes,
     Map<String, ResourceGroup> groups,
     List<DatabaseStatus> databases,
-    List<String> currentReplicas,
+    List<String> readable,
     Optional<Boolean> quorate,
     String votes,
     List<Check> checks,
@@ -184,9 +184,8 @@ record PublicStatus(
 
   /** The public name and, for a service or a monitored resource, how it is monitored. */
   private static String describeResource(Resource resource, GroupView group) {
-    return (resource.isDatabaseCalled("postgresql")
-            ? resource.text()
-            : PublicNames.ofResource(resource))
+    boolean database = resource.isDatabaseCalled("postgresql");
+    return (database ? resource.text() : PublicNames.ofResource(resource))
         + group.resources().stream()
             .filter(it -> it.text().equals(resource.text()))
             .findFirst()
@@ -254,13 +253,5 @@ record PublicStatus(
         && quorate.orElse(true)
         && group.cluster().local().is(GroupStatus.RUNNING)
         && group.cluster().owners().equals(List.of(self));
-  }
-
-  /** Whether readers of the database should be sent to this node; standby drains them. */
-  boolean isServingReaders(DatabaseStatus database) {
-    return operational
-        && quorate.orElse(true)
-        && currentReplicas.contains(database.name())
-        && nodes.stream().noneMatch(it -> it.name().equals(self) && it.standby());
   }
 }

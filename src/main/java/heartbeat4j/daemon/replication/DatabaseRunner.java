@@ -4,6 +4,7 @@ import heartbeat4j.config.model.ReplicatedDatabase;
 import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.protocol.model.step.Event.CheckFinished;
 import heartbeat4j.protocol.replication.Replication;
 import heartbeat4j.protocol.replication.model.ReplicationAction;
 import heartbeat4j.protocol.replication.model.ReplicationEvent;
@@ -52,7 +53,7 @@ final class DatabaseRunner {
   /** Absent until the stored copy has been loaded. */
   private Optional<Replication> rules = Optional.empty();
 
-  private Optional<ReplicationAction.ReportEligibility> eligibility = Optional.empty();
+  private Optional<CheckFinished> eligibility = Optional.empty();
 
   /** What the rules have been told. */
   private List<NodeName> deadMembers = List.of();
@@ -206,7 +207,8 @@ final class DatabaseRunner {
       }
       case ReplicationAction.KeepLog(boolean more) -> driver.keepLog(more);
       case ReplicationAction.Reply reply -> deliver(reply);
-      case ReplicationAction.ReportEligibility result -> {
+      case ReplicationAction.ReportEligibility(boolean good, String reason, boolean expected) -> {
+        var result = new CheckFinished(database.resource().checkName(), good, reason, expected);
         eligibility = Optional.of(result);
         reportEligibility();
       }
@@ -230,10 +232,7 @@ final class DatabaseRunner {
 
   /** Passes the last result, if there is one, to the core. Only data nodes have the check. */
   void reportEligibility() {
-    if (settings.keepsData()) {
-      eligibility.ifPresent(
-          it -> host.reportCheck(database.resource().checkName(), it.eligible(), it.reason()));
-    }
+    eligibility.filter(_ -> settings.keepsData()).ifPresent(host::reportCheck);
   }
 
   /** A timer cannot be cancelled, so one is only ever replaced by an earlier one. */

@@ -2,10 +2,10 @@ package heartbeat4j.daemon.replication;
 
 import heartbeat4j.config.model.DatabaseResource;
 import heartbeat4j.linux.database.DatabaseDriver;
-import heartbeat4j.protocol.model.CheckName;
 import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.Notice;
 import heartbeat4j.protocol.model.message.Message;
+import heartbeat4j.protocol.model.step.Event;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,7 +26,7 @@ public interface ReplicationHost {
   void broadcast(List<Message.Text> fields);
 
   /** Passes a result to the core, after the current event. */
-  void reportCheck(CheckName name, boolean passing, String detail);
+  void reportCheck(Event.CheckFinished result);
 
   void log(Notice notice);
 

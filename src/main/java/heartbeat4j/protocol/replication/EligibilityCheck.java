@@ -18,37 +18,51 @@ final class EligibilityCheck {
   /** A check without a result keeps all groups from moving to this node, so the wait is bounded. */
   private static final Duration FIRST_RESULT_TIMEOUT = Duration.ofSeconds(10);
 
+  /** After a switchover or a restart, an intact node has this long to be named again. */
+  private static final Duration RETURN_TIME = Duration.ofSeconds(30);
+
   private final ReplicationContext context;
   private final Moment firstResultDueAt;
+  private Moment returnDueAt;
   private Optional<ReplicationAction.ReportEligibility> reported = Optional.empty();
 
   EligibilityCheck(Moment now, ReplicationContext context) {
     this.context = context;
     this.firstResultDueAt = now.plus(FIRST_RESULT_TIMEOUT);
+    this.returnDueAt = now.plus(RETURN_TIME);
   }
 
   /** A start is under way if {@code starting}. */
-  void update(Moment now, boolean starting) {
+  void update(Moment now, boolean starting, boolean keepsUp) {
     Optional<ServerInspection> observed = context.server().latest();
     Optional<ReplicationRecord> record = context.register().chosen();
     Optional<String> objection =
-        observed
-            .flatMap(it -> record.flatMap(known -> it.findObjection(context.self(), known)))
-            .or(
-                () ->
-                    observed
-                        .flatMap(it -> findUnmetCondition(it.state(), starting))
-                        .map(it -> it.describe(context.self())));
+        observed.flatMap(it -> record.flatMap(known -> it.findObjection(context.self(), known)));
+    var unmet = observed.flatMap(it -> findUnmetCondition(it.state(), starting));
+    // A second replica is never named, although all is well.
+    if (isEligible().orElse(false) || (keepsUp && record.flatMap(it -> it.replica()).isPresent())) {
+      returnDueAt = now.plus(RETURN_TIME);
+    }
     if (objection.isPresent()) {
-      report(false, objection.get());
+      boolean faulty =
+          unmet.isPresent()
+              || observed.get().findDefect(context.self(), record.get()).isPresent()
+              || context.isRestored(observed.get())
+              || observed.get().state().isRunningAsPrimary();
+      // The last inspection can be older than the stop of a switchover.
+      returnDueAt = (faulty && context.server().current().isPresent()) ? now : returnDueAt;
+      report(false, objection.get(), /* expected= */ !context.isDue(now, returnDueAt));
+    } else if (unmet.isPresent()) {
+      report(false, unmet.get().describe(context.self()), /* expected= */ false);
     } else if (observed.filter(it -> isSufficient(it, record)).isPresent()) {
-      report(true, "");
+      report(true, "", /* expected= */ false);
     } else if (reported.isEmpty() && context.isDue(now, firstResultDueAt)) {
       report(
           false,
           record.isEmpty()
               ? "no majority of the members has confirmed the record"
-              : context.server().failure().orElse("the local server does not answer"));
+              : context.server().failure().orElse("the local server does not answer"),
+          /* expected= */ false);
     }
   }
 
@@ -91,8 +105,8 @@ final class EligibilityCheck {
             && !context.isForeign(observed));
   }
 
-  private void report(boolean eligible, String reason) {
-    var result = new ReplicationAction.ReportEligibility(eligible, reason);
+  private void report(boolean eligible, String reason, boolean expected) {
+    var result = new ReplicationAction.ReportEligibility(eligible, reason, expected);
     if (!reported.equals(Optional.of(result))) {
       reported = Optional.of(result);
       context.add(result);

@@ -71,10 +71,8 @@ final class PeerReports {
         .orElse(LogPosition.NONE);
   }
 
-  Optional<ReplicaLag> lagOf(NodeName replica, NodeName primary) {
-    return Optional.ofNullable(byMember.get(primary))
-        .flatMap(
-            it -> it.report().lags().stream().filter(lag -> lag.node().equals(replica)).findAny());
+  List<ReplicaLag> lagsOf(NodeName primary) {
+    return runsAsPrimary(primary) ? byMember.get(primary).report().lags() : List.of();
   }
 
   ServerReadiness readinessOf(NodeName member) {

@@ -15,7 +15,7 @@ final class ReplicaProgress {
   private static final Duration LAG_MAX = Duration.ofSeconds(10);
 
   /** The log can end within a record. The driver reports a replay that stalls in this last part. */
-  private static final long UNREPLAYED_BYTES_MAX = 1 << 20;
+  private static final long SLACK_BYTES = 1 << 20;
 
   /** The end of the primary's log at {@link #targetSince}, which the replica has yet to reach. */
   private long target = Long.MAX_VALUE;
@@ -27,13 +27,12 @@ final class ReplicaProgress {
 
   void update(Moment now, ReplicationContext context, Report own) {
     Optional<ReplicaLag> lag =
-        context
-            .register()
-            .chosen()
-            .filter(it -> context.peers().runsAsPrimary(it.primary()))
-            .flatMap(it -> context.peers().lagOf(context.self(), it.primary()));
+        context.register().chosen().stream()
+            .flatMap(it -> context.peers().lagsOf(it.primary()).stream())
+            .filter(it -> it.node().equals(context.self()) && it.streaming())
+            .findAny();
     if (own.condition() != ServerCondition.STREAMING
-        || lag.filter(ReplicaLag::streaming).isEmpty()
+        || lag.isEmpty()
         || Stream.of(Kind.RESTORED, Kind.REPLAY_BEHIND, Kind.REPLAY_STALLED)
             .anyMatch(own.readiness()::has)) {
       keepsUp = false;
@@ -46,8 +45,7 @@ final class ReplicaProgress {
     // The lag can be older than the position. A later estimate corrects one that was too high.
     long primaryEnd = replayed + lag.get().bytes();
     target = Math.min(target, primaryEnd);
-    boolean reached =
-        state.logEnd().offset() >= target && replayed + UNREPLAYED_BYTES_MAX >= target;
+    boolean reached = state.logEnd().offset() >= target && replayed + SLACK_BYTES >= target;
     keepsUp = (keepsUp || reached) && !now.hasReached(targetSince.plus(LAG_MAX));
     if (reached) {
       target = primaryEnd;

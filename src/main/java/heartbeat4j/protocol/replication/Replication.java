@@ -102,7 +102,7 @@ public final class Replication {
       context.server().inspectIfDue(now, this::createExpectation);
     }
     if (context.settings().keepsData() && !isAcceptingLoss()) {
-      eligibility.update(now, isStarting());
+      eligibility.update(now, isStarting(), progress.keepsUp());
       retention.advance(now);
     }
     report.update(now, supervisor, keeper);
@@ -386,6 +386,6 @@ public final class Replication {
         register.chosen().isPresent(),
         reports,
         incomplete,
-        progress.keepsUp());
+        progress.keepsUp() && !context.peers().isInStandby(context.self()));
   }
 }

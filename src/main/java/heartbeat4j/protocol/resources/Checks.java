@@ -51,6 +51,7 @@ public final class Checks {
     /** Set by a run without a result; cleared by the next result. */
     boolean notRun;
 
+    boolean expected;
     int streak;
     String detail = "";
     Moment at = Moment.NEVER;
@@ -63,6 +64,10 @@ public final class Checks {
 
     boolean isFailing() {
       return passing.equals(Optional.of(false));
+    }
+
+    boolean isFault() {
+      return isFailing() && !expected;
     }
 
     boolean isFailingFor(GroupName group) {
@@ -121,6 +126,7 @@ public final class Checks {
     return state != null
         && !state.notRun
         && state.streak == 0
+        && state.expected == result.expected()
         && state.passing.equals(Optional.of(result.good()));
   }
 
@@ -138,18 +144,19 @@ public final class Checks {
     state.notRun = false;
     state.detail = result.words();
     state.at = now;
-    if (state.passing.equals(Optional.of(result.good()))) {
-      state.streak = 0;
-      return;
-    }
-    state.streak++;
-    int needed = result.good() ? state.check.rise() : state.check.fall();
+    boolean wasFault = state.isFault();
     boolean first = state.passing.isEmpty();
-    if (first || state.streak >= needed) {
-      logChange(state, result, first);
+    int streak = state.passing.equals(Optional.of(result.good())) ? 0 : state.streak + 1;
+    state.streak = streak;
+    state.expected = result.expected();
+    if (first || streak >= (result.good() ? state.check.rise() : state.check.fall())) {
       state.passing = Optional.of(result.good());
       state.since = now;
       state.streak = 0;
+    }
+    if (state.isFault() != wasFault) {
+      String times = first ? "on its first run" : streak <= 1 ? "" : streak + " times in a row";
+      logChange(result, /* good= */ wasFault, times);
     }
   }
 
@@ -180,18 +187,11 @@ public final class Checks {
         name -> states.computeIfPresent(name, (_, old) -> new CheckState(old.check, now)));
   }
 
-  private void logChange(CheckState state, Event.CheckFinished result, boolean first) {
-    if (first && result.good()) {
-      return;
-    }
-    outbox.recordStateChange(
-        new StateChange.CheckChanged(result.name(), result.good(), result.words()));
-    String times =
-        first ? "on its first run" : state.streak == 1 ? "" : state.streak + " times in a row";
+  private void logChange(Event.CheckFinished result, boolean good, String times) {
+    outbox.recordStateChange(new StateChange.CheckChanged(result.name(), good, result.words()));
     outbox.logDecision(
-        result.good() ? INFO : WARN,
-        "Health check %s %s"
-            .formatted(result.name(), result.good() ? "has recovered" : "is failing"),
+        good ? INFO : WARN,
+        "Health check %s %s".formatted(result.name(), good ? "has recovered" : "is failing"),
         result.words().isEmpty() || times.isEmpty()
             ? result.words() + times
             : result.words() + ", " + times);
@@ -302,9 +302,8 @@ public final class Checks {
     }
     TreeMap<GroupName, Integer> named = new TreeMap<>();
     for (GroupName group : affectedGroups) {
-      int points =
-          Math.max(
-              unhealthy.contains(group) ? HealthPenalty.UNHEALTHY : 0, failingChecksPenalty(group));
+      int checks = penaltyOf(it -> it.isFailingFor(group));
+      int points = Math.max(unhealthy.contains(group) ? HealthPenalty.UNHEALTHY : 0, checks);
       if (points > defaultPenalty && named.size() < HealthPenalty.NAMED_MAX) {
         named.put(group, points);
       }
@@ -312,10 +311,10 @@ public final class Checks {
     return new HealthPenalty(defaultPenalty, named);
   }
 
-  private int failingChecksPenalty(GroupName group) {
+  private int penaltyOf(Predicate<CheckState> counts) {
     int points = 0;
     for (CheckState state : states.values()) {
-      points = state.isFailingFor(group) ? addWeight(points, state.check) : points;
+      points = counts.test(state) ? addWeight(points, state.check) : points;
     }
     return points;
   }
@@ -329,11 +328,14 @@ public final class Checks {
         : HealthPenalty.addWeight(points, check.weight().getAsInt());
   }
 
-  /** For each group, why this node is currently unhealthy for it, as a clause. */
+  /** For each group, the faults that make this node unhealthy for it, as a clause. */
   public Function<GroupName, Optional<String>> unhealthyReasons() {
     HealthPenalty penalty = penaltyWithoutColocation();
     return group ->
-        penalty.penaltyFor(group) == HealthPenalty.UNHEALTHY
+        (penalty.penaltyFor(group) == HealthPenalty.UNHEALTHY
+                && (monitorFailure(group).isPresent()
+                    || penaltyOf(it -> it.isFault() && it.check.appliesTo(group))
+                        >= HealthPenalty.UNHEALTHY))
             ? Optional.of(describeFailures(group))
             : Optional.empty();
   }

@@ -75,14 +75,11 @@ record DatabaseGroup(Layout layout, Line line, PostgresqlName database) {
   }
 
   private static boolean isNamed(Line line, String typed) {
-    return line.group().equals(typed)
+    return line.resources().contains(typed)
         || line.label().equals(Optional.of(typed))
         || line.resources().stream()
             .map(Resource::parse)
-            .anyMatch(
-                it ->
-                    List.of(it.text(), it.publicName()).contains(typed)
-                        || it.isDatabaseCalled(typed));
+            .anyMatch(it -> it.publicName().equals(typed) || it.isDatabaseCalled(typed));
   }
 
   private static String nameOf(Line line) {

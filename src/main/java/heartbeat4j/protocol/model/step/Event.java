@@ -85,8 +85,14 @@ public sealed interface Event {
    * A health check has returned a result.
    *
    * @param words the details, for operators; may be empty
+   * @param expected the failure is part of normal operation, so it is reported as no fault
    */
-  record CheckFinished(CheckName name, boolean good, String words) implements Event {}
+  record CheckFinished(CheckName name, boolean good, String words, boolean expected)
+      implements Event {
+    public CheckFinished(CheckName name, boolean good, String words) {
+      this(name, good, words, /* expected= */ false);
+    }
+  }
 
   /** A health check could not run, for example because its program is missing. */
   record CheckNotRun(CheckName name, String detail) implements Event {}

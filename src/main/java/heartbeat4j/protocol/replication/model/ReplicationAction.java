@@ -29,7 +29,8 @@ public sealed interface ReplicationAction {
       implements ReplicationAction {}
 
   /** A new result of the group's required check: whether this node could be primary. */
-  record ReportEligibility(boolean eligible, String reason) implements ReplicationAction {}
+  record ReportEligibility(boolean eligible, String reason, boolean expected)
+      implements ReplicationAction {}
 
   record Log(Notice notice) implements ReplicationAction {}
 }

@@ -17,7 +17,7 @@ import java.util.TreeSet;
  * @param incomplete the reporting members whose copy has, for some seconds, been missing, older, or
  *     not among the voters. While the voters are changing or include a removed member, that is
  *     every reporting member.
- * @param currentReplica its own server streams from the primary and keeps up
+ * @param currentReplica it is not in standby, and its server is a replica that keeps up
  */
 public record ReplicationView(
     ReplicationSettings settings,
