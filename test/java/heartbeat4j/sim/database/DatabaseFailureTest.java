@@ -83,6 +83,21 @@ class DatabaseFailureTest {
     assertEquals(1, database.ledger().rewinds());
   }
 
+  /** A command that is killed leaves the rest to the cluster, once its maintenance expires. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3, 4})
+  void plannedRestartsCauseNoFailoverAfterAnyNumberOfSteps(int steps) {
+    PlannedRestarts restarts = new PlannedRestarts(world, database, new Random(3));
+
+    for (Machine machine : List.of(bob, alice)) {
+      restarts.restart(machine, steps);
+      run(steps < 4 ? PlannedRestarts.MAINTENANCE.toSecondsPart() + 3 : 6);
+      requireProtectedOn(alice);
+    }
+
+    assertEquals(1, database.record().position().timeline());
+  }
+
   @Test
   void successfulRewindNeverRequestsACopy() {
     server(bob).blockPortUntil(world.now() + 2 * SECOND);

@@ -6,6 +6,7 @@ import heartbeat4j.sim.checks.Exemption;
 import heartbeat4j.sim.database.DatabaseChaos;
 import heartbeat4j.sim.database.DatabaseLiveness;
 import heartbeat4j.sim.database.DatabaseOperator;
+import heartbeat4j.sim.database.PlannedRestarts;
 import heartbeat4j.sim.database.ReplicatedGroup;
 import heartbeat4j.sim.database.SimulatedDatabase;
 import heartbeat4j.sim.faults.Chaos;
@@ -32,6 +33,7 @@ public final class DatabaseTrial {
   private final ReplicatedGroup group;
   private final SimulatedDatabase database;
   private final DatabaseChaos faults;
+  private final PlannedRestarts restarts;
   private Supplier<List<NodeName>> members = List::of;
   private Supplier<List<NodeName>> dataNodes = List::of;
 
@@ -44,10 +46,13 @@ public final class DatabaseTrial {
     this.group = ReplicatedGroup.install(world, random, options);
     this.database = group.database();
     this.faults = new DatabaseChaos(database, random, this::reboot);
+    this.restarts =
+        new PlannedRestarts(world, database, new Random(seed * 0x9E3779B97F4A7C15L + 103));
   }
 
   public void begin() {
     faults.begin();
+    restarts.begin();
   }
 
   private void reboot(NodeName node) {
@@ -65,6 +70,7 @@ public final class DatabaseTrial {
     members = finalMembers;
     dataNodes = finalDataNodes;
     faults.heal();
+    restarts.heal();
     new DatabaseOperator(database, members, dataNodes).begin();
   }
 
