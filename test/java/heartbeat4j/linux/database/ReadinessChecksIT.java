@@ -47,7 +47,13 @@ class ReadinessChecksIT extends ServerPair {
 
     // A setting that only needs a restart is no error.
     bob.configure("shared_buffers = 20MB\n");
-    awaitReady(bob);
+    awaitTrue(
+        "only the restart is pending",
+        () ->
+            bob.inspect().readiness().unmet().stream()
+                .map(it -> it.kind() + " " + it.cause())
+                .toList()
+                .equals(List.of("RESTART_PENDING shared_buffers")));
 
     Files.writeString(rulesOf(bob), "host all all 10.0.0.0/8 md55\n", StandardOpenOption.APPEND);
     assertContains("md55", awaitUnmet(bob, UnmetCondition.Kind.RESTART_WOULD_FAIL).cause());
@@ -217,7 +223,8 @@ class ReadinessChecksIT extends ServerPair {
   @Test
   void accessRulesAreComparedWithoutTheirLayout() throws IOException {
     // Two servers on one address cannot have the same port.
-    List<ServerReadiness.Aspect> port = List.of(ServerReadiness.Aspect.LISTENER);
+    List<ServerReadiness.Aspect> port =
+        List.of(ServerReadiness.Aspect.LISTENER, ServerReadiness.Aspect.SETTINGS);
     awaitReady(alice);
     assertEquals(port, differences());
 
