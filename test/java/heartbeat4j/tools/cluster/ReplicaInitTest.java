@@ -307,6 +307,17 @@ class ReplicaInitTest {
   }
 
   @Test
+  void accessRulesAreCopiedIfThePrimaryHasAllThatWereAdded() {
+    alice.postgresql.append("pg_hba.conf", "hostnossl all all all reject");
+    alice.postgresql.append("pg_hba.conf", "host shop shop 192.0.2.0/24 scram-sha-256");
+    bob.postgresql.append("pg_hba.conf", "hostnossl all all all reject");
+
+    init();
+
+    assertTrue(bob.postgresql.read("pg_hba.conf").contains("host shop"));
+  }
+
+  @Test
   void editedSettingsAreKeptAndShownWithoutSecrets() {
     alice.postgresql.append("pg_hba.conf", "host all all all ldap ldapbindpasswd=s3cret");
     bob.postgresql.append("pg_hba.conf", "host reports all 192.0.2.9/32 md5");

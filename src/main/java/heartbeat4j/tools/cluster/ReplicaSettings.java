@@ -13,7 +13,8 @@ import java.util.stream.Stream;
 
 /**
  * Chooses the primary's files that a new replica gets, because Debian keeps them outside the data
- * that is copied. A file that the operator has edited on the replica is kept.
+ * that is copied. A file that the operator has edited on the replica is kept, except for access
+ * rules that the primary has too.
  */
 record ReplicaSettings(Server primary, Server replica) {
   private static final String MAIN = "postgresql.conf";
@@ -35,7 +36,7 @@ record ReplicaSettings(Server primary, Server replica) {
   /** The files that replace those of the replica. */
   Map<String, NodeFile> copies() {
     Map<String, NodeFile> copies = copy().changes();
-    copies.entrySet().removeIf(it -> !it.getValue().exists() || !hasPackagedContents(it.getKey()));
+    copies.entrySet().removeIf(it -> !it.getValue().exists() || !isReplaceable(it.getKey()));
     return copies;
   }
 
@@ -53,11 +54,13 @@ record ReplicaSettings(Server primary, Server replica) {
         new Shared(replica.settings(), replica.host(), false));
   }
 
-  private boolean hasPackagedContents(String name) {
+  private boolean isReplaceable(String name) {
     List<String> lines = SettingsCopy.activeLines(SettingsCopy.fileOf(copy().target(), name));
+    List<String> theirs = SettingsCopy.activeLines(SettingsCopy.fileOf(copy().source(), name));
     return switch (name) {
       case MAIN -> lines.stream().allMatch(PACKAGED_SETTING.asMatchPredicate());
-      case SettingsChange.RULES -> lines.stream().allMatch(PACKAGED_RULE.asMatchPredicate());
+      case SettingsChange.RULES ->
+          lines.stream().allMatch(PACKAGED_RULE.asMatchPredicate().or(theirs::contains));
       default -> lines.isEmpty();
     };
   }
