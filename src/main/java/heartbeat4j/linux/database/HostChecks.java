@@ -128,7 +128,7 @@ record HostChecks(PostgresqlCluster cluster, NodeName self) {
             .filter(it -> !it.value().matches("127\\S+|(.*[ ,])?(\\*|0\\.0\\.0\\.0|::)([ ,].*)?"))
             .map(it -> it.name() + " in " + it.file())
             .orElse("");
-    String restart = "to use the configured value, " + runOn(self, "ha replica apply --restart");
+    String restart = runOn(self, "ha replica apply --restart postgresql::" + cluster.instance());
     String star = "set it to '*', unless it has the virtual IP and net.ipv4.ip_nonlocal_bind is 1";
     return Stream.of(
             new UnmetCondition(Kind.LIMIT_INHERITED, limits.toString(), restart),
