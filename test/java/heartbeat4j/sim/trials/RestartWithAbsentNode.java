@@ -3,6 +3,7 @@ package heartbeat4j.sim.trials;
 import static heartbeat4j.sim.checks.Verifier.require;
 
 import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.policy.Failback;
 import heartbeat4j.protocol.model.policy.WatchdogTiming;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.status.StatusDocument;
@@ -57,6 +58,17 @@ public final class RestartWithAbsentNode {
     chaos.keepOff(List.of(absent));
     remove(absent, any(present));
     awaitLiveness.accept(present);
+    if (world.database().isPresent()
+        && world.failback() != Failback.OFF
+        && powerCutAt.isPresent()) {
+      // A database can fail back only to a replica that has caught up. By then, the move may have
+      // to wait for the silent node, and would coincide with the restart.
+      while (!hasTimedOut()) {
+        runFor(world.timing().deadtime().toNanos());
+      }
+      runFor(world.timing().deadtime().toNanos());
+      awaitLiveness.accept(present);
+    }
     restart(any(present));
     world.trace(absent.name(), "COMES BACK");
     chaos.keepOff(List.of());
