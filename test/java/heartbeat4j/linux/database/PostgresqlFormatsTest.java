@@ -35,6 +35,15 @@ class PostgresqlFormatsTest {
   @TempDir Path directory;
 
   @Test
+  void operatorsValueInCapitalsIsNotTakenForAManagedOne() {
+    Path auto = Path.of("/data", PostgresqlConfig.AUTO_FILE);
+
+    assertTrue(new PostgresqlConfig.Assignment("hot_standby", "ON", auto).isMarked());
+    assertFalse(new PostgresqlConfig.Assignment("hot_standby_feedback", "ON", auto).isMarked());
+    assertFalse(new PostgresqlConfig.Assignment("max_wal_size", "+512MB", auto).isMarked());
+  }
+
+  @Test
   void lastAssignmentWinsAcrossIncludesAndAlterSystem() throws IOException {
     Files.createDirectories(directory.resolve("conf.d"));
     Files.writeString(directory.resolve("conf.d/b.conf"), "Port 5434 # comment\nfsync=off\n");

@@ -41,16 +41,24 @@ record PostgresqlConfig(
       Pattern.compile(
           "\\s*+([A-Za-z_][\\w.$]*+)\\s*+=?\\s*+(?:'((?:[^'\\\\]++|\\\\.|'')*+)'|([^\\s#']++))");
 
+  /**
+   * ALTER SYSTEM drops comments, but keeps the spelling of each value. The driver therefore marks
+   * its own lines there by capitals, a plus sign or a trailing space, which the server ignores.
+   */
+  private static final Pattern MARKED =
+      Pattern.compile(
+          "(wal_log_hints|hot_standby)=ON|wal_level=REPLICA|wal_keep_size=\\+\\d+MB"
+              + "|(listen_addresses|wal_(sender|receiver)_timeout|max_\\w+)=[\\w*]+ ");
+
   /** One line of a file; the name is in lower case, and the value has no quotation marks. */
   record Assignment(String name, String value, Path file) {
     boolean isInOwnFile() {
       return String.valueOf(file.getFileName()).startsWith("zz-heartbeat");
     }
 
-    /** The driver's line among those of ALTER SYSTEM, which keeps a spelling, but no comment. */
+    /** Whether the driver has added this line to the file of ALTER SYSTEM. */
     boolean isMarked() {
-      return file.endsWith(AUTO_FILE)
-          && (name + "=" + value).matches("(wal|max|hot|listen)_\\w+=(ON|REPLICA|\\+.*MB|\\S+ )");
+      return file.endsWith(AUTO_FILE) && MARKED.matcher(name + "=" + value).matches();
     }
 
     Assignment markedIn(Path auto) {
