@@ -37,7 +37,7 @@ record ReplicaSteps(
       if (!copies.isEmpty()) {
         printStep(
             target.name(),
-            "replace the package's defaults by these files of %s: %s"
+            "take these configuration files from %s: %s"
                 .formatted(primary.name(), String.join(", ", copies.keySet())));
       }
     }
