@@ -77,6 +77,16 @@ class ApplyTest {
         this::output);
   }
 
+  @Test
+  void closingStatusIsThatOfTheNodeWhereTheCommandRuns() {
+    createPair(false);
+    bob.append("haresources", LINE);
+
+    apply(bob);
+
+    assertEquals("status of bob", output().lines().toList().getLast());
+  }
+
   // ---- offline nodes ----
 
   @ParameterizedTest

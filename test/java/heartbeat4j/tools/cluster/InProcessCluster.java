@@ -161,7 +161,11 @@ final class InProcessCluster {
             .with(NodeReplication.class, new LocalNodeReplication(host(node).paths))
             .with(NodePostgresql.class, host(node).postgresql)
             .with(UdpProbe.class, host(node))
-            .with(HaCommands.class, _ -> new HaCommands.Output(0, ""));
+            .with(
+                HaCommands.class,
+                it ->
+                    new HaCommands.Output(
+                        0, it.equals(List.of("status")) ? ("status of " + node) : ""));
     return new Session(
         node,
         call -> {

@@ -108,10 +108,16 @@ final class Convergence {
   }
 
   private void printStatus() {
-    for (int polls = 0; polls < WARNING_POLLS_MAX && reportsProblems(nodes.getFirst()); polls++) {
+    // The status calls its own host "this node".
+    ClusterNode shown =
+        nodes.stream()
+            .filter(it -> it.name.equals(coordinator.localName()))
+            .findFirst()
+            .orElse(nodes.getFirst());
+    for (int polls = 0; polls < WARNING_POLLS_MAX && reportsProblems(shown); polls++) {
       coordinator.pause();
     }
-    coordinator.print("\n" + nodes.getFirst().ha("status").text());
+    coordinator.print("\n" + shown.ha("status").text());
   }
 
   /** A daemon that this command has started must not stay running without its peers. */
