@@ -78,6 +78,20 @@ class DatabaseOperationsPageIT {
   }
 
   @Test
+  @Order(1)
+  void settingThatNeedsARestartTakesOneEditAndOneCommand() {
+    // Guide repeats a command until its output matches, but these steps are printed only once.
+    for (ManualPage.Step step : page.section("Change a setting").steps()) {
+      String output = sh(hosts.alice, step.command());
+      assertTrue(step.answer().isEmpty() || step.matchesOutput(output), output);
+    }
+
+    hosts.awaitOk();
+    hosts.dataNodes().forEach(it -> assertEquals("200", localSql(it, "show max_connections")));
+    assertFalse(hosts.bob.log("ha-log").contains("Acquiring resource group"), "the group moved");
+  }
+
+  @Test
   @Order(2)
   void readersReachTheReplicaAndOtherwiseThePrimary() {
     ManualPage readers = page.section("Send reads to the replica");

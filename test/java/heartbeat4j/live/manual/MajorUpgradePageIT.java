@@ -71,10 +71,9 @@ class MajorUpgradePageIT {
     query("create table orders as select 42 as id, 'the first' as note");
     ConnectionPool.add(page, hosts);
     query("insert into orders select n, md5(n::text) from generate_series(100, 10000) n");
-    for (LabHost host : hosts.dataNodes()) {
-      sh(host, "echo 'work_mem = 7MB' >" + CONFIG_DIRECTORY + "/conf.d/shop.conf");
-      localSql(host, "alter system set temp_buffers = '9MB'");
-    }
+    sh(hosts.alice, "echo 'work_mem = 7MB' >" + CONFIG_DIRECTORY + "/conf.d/shop.conf");
+    localSql(hosts.alice, "alter system set temp_buffers = '9MB'");
+    sh(hosts.alice, "ha replica apply --yes");
     String rowsBefore = query(ROWS);
 
     upgradePrimary();
