@@ -70,6 +70,9 @@ class KeepSizeIT extends ServerPair {
       awaitTrue("the log gives way", () -> volume.toFile().getUsableSpace() > left + (8 << 20));
       assertTrue(kept() <= 35);
       writeLog(100);
+
+      alice.configure("max_wal_size = 1GB\n");
+      awaitTrue("a sixteenth of the room is still kept", () -> kept() == 4);
     } finally {
       alice.close();
       shell("umount " + volume);

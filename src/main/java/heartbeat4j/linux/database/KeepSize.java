@@ -37,10 +37,13 @@ record KeepSize(PostgresqlCluster cluster) {
     return slightRise ? present : size;
   }
 
-  /** Half of the room that the log between two checkpoints leaves. */
+  /**
+   * Half of the room that the log between two checkpoints leaves. Some is kept in any case, or the
+   * checkpoint after a promotion would remove the log that the former primary needs.
+   */
   private long boundFor(long room) {
     long betweenCheckpoints = mebibytes(cluster.config().value("max_wal_size").orElse("1GB"));
-    return Math.max(0, room - betweenCheckpoints) / 2;
+    return Math.max(Math.min(USUAL, room / 16), (room - betweenCheckpoints) / 2);
   }
 
   /** Whether the log takes more than half of its room. */
