@@ -344,7 +344,7 @@ class EndpointsTest {
     assertTrue(view.contains("GROUP_FAILED"), view);
     assertFalse(view.contains("hunter"), view);
     assertFalse(body("/").contains("hunter"));
-    assertTrue(body("/").contains("Next: fix the cause, then run ha clear a&#34;b"));
+    assertTrue(body("/").contains("Next: fix the cause, then run <code>ha clear a&#34;b"));
     assertHasLine(metrics, "heartbeat_check_up{check=\"Db\",group=\"\"} 1.0");
     assertHasLine(metrics, "heartbeat_group_disabled{group=\"a\\\"b\\\\-2\"} 0.0");
   }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import heartbeat4j.daemon.control.status.StatusEditor;
 import heartbeat4j.daemon.control.status.StatusJson;
 import heartbeat4j.daemon.control.status.StatusSchema;
+import heartbeat4j.protocol.model.NextStep;
 import heartbeat4j.protocol.model.status.Finding;
 import heartbeat4j.protocol.model.status.GroupSummary;
 import heartbeat4j.protocol.model.status.MemberObstacle;
@@ -44,7 +45,7 @@ class FindingProblemsTest {
             .replace("\"problems\":[]", "\"problems\":[" + problem + "]");
 
     assertEquals(
-        List.of(new StatusProblem(Code.PEER_PROBLEM, severity, "primary", "t", "n")),
+        List.of(new StatusProblem(Code.PEER_PROBLEM, severity, "primary", "t", new NextStep("n"))),
         read(json).problems());
   }
 

@@ -6,6 +6,7 @@ import heartbeat4j.daemon.monitoring.PublicStatus.Node;
 import heartbeat4j.daemon.monitoring.PublicStatus.RealServer;
 import heartbeat4j.daemon.monitoring.PublicStatus.ResourceGroup;
 import heartbeat4j.daemon.monitoring.PublicStatus.VirtualService;
+import heartbeat4j.protocol.model.NextStep;
 import heartbeat4j.protocol.model.status.DatabaseStatus;
 import heartbeat4j.protocol.model.status.GroupSummary;
 import heartbeat4j.protocol.model.status.LinkStatus;
@@ -39,9 +40,9 @@ final class StatusPage {
 
   private static final String UNKNOWN =
       """
-            <section id={} class='verdict unknown' role=alert><p class=state>UNKNOWN</p>
-            <p>{} Run <code>ha status</code> on this node and on its peers.</p>
-            """;
+      <section id={} class='verdict unknown' role=alert><p class=state>UNKNOWN</p>
+      <p>{} Run <code>ha status</code> on this node and on its peers.</p>
+      """;
 
   private final Html html = new Html();
 
@@ -79,11 +80,11 @@ final class StatusPage {
   private void beginDocument(String verdict, String name, String viewpoint) {
     html.add(
         """
-                <!doctype html><html lang=en><head><meta charset=utf-8>
-                <meta name=viewport content='width=device-width, initial-scale=1'>
-                <noscript><meta http-equiv=refresh content=3></noscript>
-                <title>{} - {}</title>
-                """,
+        <!doctype html><html lang=en><head><meta charset=utf-8>
+        <meta name=viewport content='width=device-width, initial-scale=1'>
+        <noscript><meta http-equiv=refresh content=3></noscript>
+        <title>{} - {}</title>
+        """,
         verdict,
         name);
     html.add("<style>" + PageAssets.STYLE + "</style></head><body>");
@@ -101,9 +102,9 @@ final class StatusPage {
   private void addVerdict(PublicStatus status) {
     html.add(
         """
-                <section id=verdict class='verdict {}'><p class=state>{}</p>
-                <p>{}{}{}</p></section>
-                """,
+        <section id=verdict class='verdict {}'><p class=state>{}</p>
+        <p>{}{}{}</p></section>
+        """,
         status.problems().verdict().id(),
         status.problems().verdict().name(),
         status.counts().describe(),
@@ -119,7 +120,12 @@ final class StatusPage {
     for (StatusProblem problem : problems.stream().limit(PROBLEMS_MAX).toList()) {
       html.add("<li>");
       html.addState(Tone.ofSeverity(problem.severity()), problem.severity().id());
-      html.add(" {}<p class=note>Next: {}</p>", problem.summary(), problem.nextStep());
+      NextStep step = problem.remedy();
+      html.add(" {}<p class=note>Next: {}", problem.summary(), step.advice());
+      if (!step.command().isEmpty()) {
+        html.add(" <code>{}</code>{}", step.command(), step.rest());
+      }
+      html.add("</p>");
     }
     html.add("</ul>");
     html.addOmittedNote(problems.size(), PROBLEMS_MAX, "ha status --verbose");

@@ -3,6 +3,7 @@ package heartbeat4j.protocol.assessment;
 import static heartbeat4j.protocol.model.status.StatusProblem.Severity.CRITICAL;
 import static heartbeat4j.protocol.model.status.StatusProblem.Severity.WARNING;
 
+import heartbeat4j.protocol.model.NextStep;
 import heartbeat4j.protocol.model.status.AdminView;
 import heartbeat4j.protocol.model.status.Finding;
 import heartbeat4j.protocol.model.status.GroupStatus;
@@ -99,10 +100,9 @@ final class ClusterProblems {
 
   /** Waiting does not help such a pair, and the end of its maintenance is refused. */
   private void adviseOnSplitPair(String peer) {
-    String nextStep =
-        ("maintenance cannot be ended while %1$s is silent; repair the link, or power %1$s off and"
-                + " run ha fence-confirm %1$s")
-            .formatted(peer);
+    String advice =
+        "maintenance cannot be ended while %s is silent; repair the link, or power %s off and run";
+    NextStep nextStep = new NextStep(advice, "ha fence-confirm %s").withName(peer);
     problems.replaceAll(
         it ->
             it.code() == Code.GROUP_UNMANAGED || it.code() == Code.FENCING_PENDING
@@ -126,7 +126,7 @@ final class ClusterProblems {
     String state = "node " + name + " is " + node.state();
     if (node.shutDown()) {
       String text = "node " + name + " has shut down";
-      String nextStep = "when the work on " + name + " is done, start heartbeat there";
+      var nextStep = new NextStep("when the work on " + name + " is done, start heartbeat there");
       problems.add(
           new StatusProblem(Code.NODE_DEAD, WARNING, name, text + cause, nextStep).withCause(text));
     } else if (node.isDeadMember()) {

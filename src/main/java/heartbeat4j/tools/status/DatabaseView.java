@@ -70,8 +70,7 @@ public final class DatabaseView {
   private static void addNotes(DatabaseStatus database, StringJoiner lines) {
     for (DatabaseStatus.Note note : database.notes()) {
       TextLayout.wrap("  note: ", "    ", note.text()).forEach(lines::add);
-      String step = note.nextStep();
-      ShortView.addNextStep(step, List.of(step.split("(?<=, run:) ", 2)), lines);
+      ShortView.addNextStep(note.remedy(), lines);
     }
   }
 

@@ -1,6 +1,8 @@
 package heartbeat4j.tools.status;
 
 import heartbeat4j.protocol.model.ControlCharacters;
+import heartbeat4j.protocol.model.NextStep;
+import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.model.status.ClusterCounts;
 import heartbeat4j.protocol.model.status.GroupStatus;
 import heartbeat4j.protocol.model.status.GroupSummary;
@@ -148,23 +150,25 @@ final class ShortView {
         String text = TextLayout.shorten(problem.text(), TEXT_CHARS_MAX);
         String others = collapsed ? " (" + omittedHint(sameCode.size() - 1) + ")" : "";
         TextLayout.wrap("  ", "    ", text + others).forEach(lines::add);
-        addNextStep(problem.nextStep(), problem.nextStepParts(), lines);
+        addNextStep(problem.remedy(), lines);
       }
     }
   }
 
   /** A command that does not fit the line starts a new one, so that it can be copied. */
-  static void addNextStep(String step, List<String> parts, StringJoiner lines) {
-    String indent = "    next: ";
-    boolean fits = TextLayout.wrap(indent, "", step).size() == 1;
-    for (String part : fits ? List.of(step) : parts) {
-      if (step.endsWith(StatusProblem.RUN + part)) {
-        // A shell would end the command at a line break.
-        lines.add(indent + ControlCharacters.toSpaces(part));
-      } else {
-        TextLayout.wrap(indent, "      ", part).forEach(lines::add);
-      }
-      indent = "      ";
+  static void addNextStep(NextStep step, StringJoiner lines) {
+    String indent = "      ";
+    List<String> whole = TextLayout.wrap("    next: ", indent, step.text());
+    if (whole.size() == 1 || step.command().isEmpty()) {
+      whole.forEach(lines::add);
+      return;
+    }
+    TextLayout.wrap("    next: ", indent, step.advice()).forEach(lines::add);
+    if (step.rest().isEmpty()) {
+      // A shell would end the command at a line break.
+      lines.add(indent + Resource.shortenDatabases(ControlCharacters.toSpaces(step.command())));
+    } else {
+      TextLayout.wrap(indent, indent, step.command() + step.rest()).forEach(lines::add);
     }
   }
 

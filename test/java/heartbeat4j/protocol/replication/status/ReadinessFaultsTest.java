@@ -39,9 +39,7 @@ class ReadinessFaultsTest {
     assertEquals(
         "database " + NAME + ": the server on bob ignores every reload (a.conf line 2)",
         problem.text());
-    assertEquals(
-        List.of("correct that setting, then on bob, run:", "pg_ctlcluster 15 main reload"),
-        problem.nextStepParts());
+    assertEquals(RELOAD, problem.nextStep());
     assertFalse(problem.redacted(it -> it).text().contains("a.conf"));
     assertEquals(
         Optional.of(false),

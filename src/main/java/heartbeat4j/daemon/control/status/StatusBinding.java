@@ -15,6 +15,7 @@ import com.google.gson.TypeAdapterFactory;
 import com.google.gson.reflect.TypeToken;
 import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonWriter;
+import heartbeat4j.protocol.model.NextStep;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.status.Finding;
 import heartbeat4j.protocol.model.status.MemberObstacle;
@@ -75,6 +76,9 @@ final class StatusBinding implements TypeAdapterFactory {
           "stateUnknown",
           "untimedWaits",
           "witness");
+
+  private static final String REMEDY = "remedy";
+  private static final String NEXT_STEP = "nextStep";
 
   private static final Set<Class<?>> OPTIONALS =
       Set.of(Optional.class, OptionalInt.class, OptionalLong.class);
@@ -205,7 +209,11 @@ final class StatusBinding implements TypeAdapterFactory {
     return new TypeAdapter<T>() {
       @Override
       public void write(JsonWriter out, T value) throws IOException {
-        binding.write(out, value);
+        if (keys.containsKey(REMEDY)) {
+          gson.toJson(withNextStep(binding.toJsonTree(value).getAsJsonObject()), out);
+        } else {
+          binding.write(out, value);
+        }
       }
 
       @Override
@@ -217,12 +225,24 @@ final class StatusBinding implements TypeAdapterFactory {
     }.nullSafe();
   }
 
+  /** Adds the released key, which has the remedy as one sentence. */
+  private static JsonObject withNextStep(JsonObject json) {
+    NextStep remedy = GSON.fromJson(json.get(REMEDY), NextStep.class);
+    json.addProperty(NEXT_STEP, remedy.text());
+    if (remedy.command().isEmpty()) {
+      json.remove(REMEDY);
+    }
+    return json;
+  }
+
   private static void completeKey(JsonObject json, String key, Class<?> type) {
     if (json.has(key) && !json.get(key).isJsonNull()) {
       return;
     }
     if (OPTIONALS.contains(type)) {
       json.add(key, JsonNull.INSTANCE);
+    } else if (key.equals(REMEDY) && json.has(NEXT_STEP)) {
+      json.add(key, GSON.toJsonTree(new NextStep(json.get(NEXT_STEP).getAsString())));
     } else if (SPARSE_KEYS.contains(key)) {
       json.add(key, type == boolean.class ? new JsonPrimitive(false) : new JsonArray());
     } else {

@@ -1,5 +1,6 @@
 package heartbeat4j.protocol.model.status;
 
+import heartbeat4j.protocol.model.NextStep;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -36,7 +37,7 @@ public record DatabaseStatus(
   }
 
   /** Something that the operator should know, but that does not affect the verdict. */
-  public record Note(String text, String nextStep) {}
+  public record Note(String text, NextStep remedy) {}
 
   /**
    * The nodes that the replication record names.

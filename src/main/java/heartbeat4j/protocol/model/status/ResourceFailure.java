@@ -1,5 +1,6 @@
 package heartbeat4j.protocol.model.status;
 
+import heartbeat4j.protocol.model.NextStep;
 import heartbeat4j.protocol.model.resource.FailureCause.Operation;
 
 /**
@@ -20,14 +21,14 @@ public record ResourceFailure(
     return "%s: %s on %s".formatted(name, cause, node);
   }
 
-  /** What the operator should do; a newline takes the place of the space before the command. */
-  String nextStep(String group) {
+  NextStep remedy(String group) {
     String target = resource + " on " + node;
     return switch (operation.constant().orElse(Operation.MONITOR)) {
-      case MONITOR, START -> "repair %s, then run\nha clear %s".formatted(target, group);
-      case STOP -> "stop %s manually; the cluster notices that within a minute".formatted(target);
+      case MONITOR, START -> new NextStep("repair " + target + ", then run", "ha clear " + group);
+      case STOP ->
+          new NextStep("stop " + target + " manually; the cluster notices that within a minute");
       case STRAY_CHECK ->
-          "stop %s manually, disable it at boot, and check the data".formatted(target);
+          new NextStep("stop " + target + " manually, disable it at boot, and check the data");
     };
   }
 }

@@ -1,5 +1,6 @@
 package heartbeat4j.protocol.model.status;
 
+import heartbeat4j.protocol.model.NextStep;
 import heartbeat4j.protocol.model.resource.GroupLabels;
 import java.util.List;
 import java.util.Locale;
@@ -16,7 +17,7 @@ import java.util.function.UnaryOperator;
  *
  * @param subject the name of the affected object, of the code's {@link SubjectType}
  * @param text a sentence without a full stop; may quote resources and script output
- * @param nextStep what the operator should do; names no group or check other than the subject
+ * @param remedy what the operator should do; names no group or check other than the subject
  * @param label that of the subject, if it is a group; the sentences then use it
  * @param cause a public sentence that is more exact than the code's summary, and replaces it
  * @param failures the failed resources behind the problem of a group; the first sets the next step
@@ -26,24 +27,24 @@ public record StatusProblem(
     Severity severity,
     String subject,
     String text,
-    String nextStep,
+    NextStep remedy,
     Optional<String> label,
     Optional<String> cause,
     List<ResourceFailure> failures) {
 
-  /** In a next step, this precedes a shell command, which extends to the end of the step. */
+  /** In the remedy of an unmet condition, this precedes a shell command. */
   public static final String RUN = ", run: ";
 
   public StatusProblem {
     failures = List.copyOf(failures);
   }
 
-  public StatusProblem(Code code, Severity severity, String subject, String text, String nextStep) {
-    this(code, severity, subject, text, nextStep, Optional.empty(), Optional.empty(), List.of());
+  public StatusProblem(Code code, Severity severity, String subject, String text, NextStep remedy) {
+    this(code, severity, subject, text, remedy, Optional.empty(), Optional.empty(), List.of());
   }
 
   public StatusProblem(Code code, Severity severity, String subject, String text) {
-    this(code, severity, subject, text, code.nextStepFor(subject));
+    this(code, severity, subject, text, code.remedy.withName(subject));
   }
 
   /** A warning means reduced redundancy; critical means that a service or its data is affected. */
@@ -74,33 +75,26 @@ public record StatusProblem(
   /**
    * The kinds of problem. Monitoring rules depend on the names: add, but never rename.
    *
-   * <p>The manual's table of problem codes is generated from each constant's summary and comment,
-   * so the comments are written for operators.
+   * <p>The manual's table of problem codes is generated from each constant's summary, remedy and
+   * comment, so the comments are written for operators.
    */
   public enum Code {
     /** It has sent no heartbeat for {@code deadtime}, or has shut down cleanly. */
-    NODE_DEAD(
-        SubjectType.NODE,
-        "node %s is dead",
-        "check the power, network and heartbeat service of %s"),
+    NODE_DEAD("node %s is dead", "check the power, network and heartbeat service of %s"),
     NODE_STARTING(
-        SubjectType.NODE,
         "node %s has not joined the cluster yet",
-        "wait for its startup to finish, or run\nha explain %s"),
-    PING_NODE_DEAD(SubjectType.NODE, "ping node %s does not reply", "check %s and the route to it"),
+        "wait for its startup to finish, or run `ha explain %s`"),
+    PING_NODE_DEAD("ping node %s does not reply", "check %s and the route to it"),
     LINK_DEAD(
-        SubjectType.NODE,
         "a heartbeat link to %s is dead",
         "check the cable, switch and firewall between this node and %s"),
     /**
      * The node is alive. Heartbeats that take longer than {@code deadtime} have the same effect.
      */
     HEARTBEATS_LOST(
-        SubjectType.NODE,
         "heartbeats to or from %s are lost",
         "check the firewall, ha.cf and authkeys here and on %s"),
     STOP_UNSAFE(
-        SubjectType.NODE,
         "a stop of %s would cause an outage, because other nodes have lost contact",
         "check the firewall and the links between the other nodes; until then, do not"
             + " stop or reboot %s"),
@@ -109,67 +103,49 @@ public record StatusProblem(
      * down.
      */
     TIEBREAKER_UNREACHABLE(
-        SubjectType.NODE,
         "node %s reaches too few tie-breakers",
         "check that %s can ping the tie-breakers; until then, do not stop or reboot its peer"),
     /** Critical. The node runs nothing. */
     NO_QUORUM(
-        SubjectType.NODE,
-        "node %s has no quorum",
-        "start or reconnect nodes until more than half are in contact"),
+        "node %s has no quorum", "start or reconnect nodes until more than half are in contact"),
     /** During maintenance, a pair postpones the fencing. */
     FENCING_PENDING(
-        SubjectType.NODE,
-        "node %s is being fenced",
-        "wait, or if %s is definitely off, run\nha fence-confirm %s"),
+        "node %s is being fenced", "wait, or if %s is definitely off, run `ha fence-confirm %s`"),
     /** Critical. Fencing is retried, and the node's groups wait. */
     FENCING_FAILED(
-        SubjectType.NODE,
         "fencing of %s has failed",
-        "repair the device, or power %s off and run\nha fence-confirm %s"),
+        "repair the device, or power %s off and run `ha fence-confirm %s`"),
     /** Critical. The node has not been fenced, or its votes have not expired. */
     TAKEOVER_PENDING(
-        SubjectType.NODE,
         "the groups of dead node %s have not been taken over",
-        "run\nha explain to see what the takeover waits for"),
+        "run `ha explain` to see what the takeover waits for"),
     /**
      * Its latest test or use has failed. Critical if the agent would confirm without cutting the
      * node off.
      */
     FENCE_DEVICE_FAILED(
-        SubjectType.NODE,
         "a fence device of %s is not operational",
-        "check the device and its credentials; test it with\nha fence --dry-run"),
+        "check the device and its credentials; test it with `ha fence --dry-run`"),
     /** The device is missing, busy or unsuitable, or has failed. */
     WATCHDOG_FAILED(
-        SubjectType.NODE,
-        "the watchdog of %s needs attention",
-        "check the watchdog device and the log of %s"),
+        "the watchdog of %s needs attention", "check the watchdog device and the log of %s"),
     RESPAWN_FAILED(
-        SubjectType.NODE,
         "a respawned program on %s keeps failing",
         "find the cause in the log of %s, fix it and restart heartbeat"),
     /** It lacks a script, unit or capability that a group needs. */
-    TAKEOVER_AT_RISK(
-        SubjectType.NODE,
-        "a takeover by %s could fail",
-        "run\nha check on %s and fix what it reports"),
+    TAKEOVER_AT_RISK("a takeover by %s could fail", "run `ha check` on %s and fix what it reports"),
     METRICS_NOT_LISTENING(
-        SubjectType.NODE,
         "the metrics listener of %s cannot use its address",
         "free the port, or change metrics in ha.cf and reload"),
     /** The next start would fail, or a reload was refused. */
     CONFIGURATION_INVALID(
-        SubjectType.NODE,
         "the configuration files of %s cannot be loaded",
-        "run\nha check as root on %s, correct the files and run ha reload"),
+        "run `ha check` as root on %s, correct the files and run ha reload"),
     /** With less than 32 KiB free, the next start would fail. */
     STATE_UNWRITABLE(
-        SubjectType.NODE,
         "the state directory of %s is full or not writable",
         "free space in the state directory of %s, or make it writable"),
     SCRIPTS_NOT_RUN(
-        SubjectType.NODE,
         "%s cannot run scripts",
         "on %s, free processes, file descriptors, memory or space in /run"),
     /**
@@ -177,92 +153,73 @@ public record StatusProblem(
      * it cannot test.
      */
     CHECK_INCONCLUSIVE(
-        SubjectType.NODE,
         "a health check on %s would not notice a failure",
-        "repair the check on %s, or correct its line in ha.cf and run\nha apply"),
+        "repair the check on %s, or correct its line in ha.cf and run `ha apply`"),
     /** Its file system should be stopped. {@code ha status} there names the holder. */
-    DEVICE_IN_USE(
-        SubjectType.NODE,
-        "the kernel of %s has not released a disk",
-        "on %s, end what holds the device"),
+    DEVICE_IN_USE("the kernel of %s has not released a disk", "on %s, end what holds the device"),
     /** The settings are those of {@code members_differ}. */
     MEMBERS_NOT_LOADED(
-        SubjectType.NODE,
         "%s would start with other cluster settings than it has loaded",
-        "on %s, complete the change with\nha node or ha apply, or undo the edit; until"
+        "on %s, complete the change with `ha node` or ha apply, or undo the edit; until"
             + " then, a reboot may prevent all starts"),
     /** Its peers may reject it after a reboot. */
     KEYS_NOT_LOADED(
-        SubjectType.NODE,
         "%s would start with other keys than it has loaded",
-        "if\nha key rotate was interrupted, run it again; otherwise run ha apply on %s, or"
+        "if `ha key rotate` was interrupted, run it again; otherwise run ha apply on %s, or"
             + " undo the edit"),
-    KEY_ROTATION_UNFINISHED(SubjectType.NODE, "%s still accepts the old key", "run\nha key rotate"),
-    SETTINGS_IGNORED(
-        SubjectType.NODE, "node %s ignores maintenance, standby and disabled groups", "upgrade %s"),
+    KEY_ROTATION_UNFINISHED("%s still accepts the old key", "run `ha key rotate`"),
+    SETTINGS_IGNORED("node %s ignores maintenance, standby and disabled groups", "upgrade %s"),
     /**
      * These are the members, the witnesses, {@code quorum}, and whether there is a fence device or
      * {@code self_fence}.
      */
     MEMBERS_DIFFER(
-        SubjectType.NODE,
         "no group starts, because %s has other cluster settings",
-        "on this node (unless a member change was interrupted: repeat that), run\nha apply"),
+        "on this node (unless a member change was interrupted: repeat that), run `ha apply`"),
     REMOVED_NODE_ALIVE(
-        SubjectType.NODE,
         "no group starts, because the removed node %s is alive",
         "stop and disable heartbeat on %s"),
     REMOVED_NODE_SILENT(
-        SubjectType.NODE,
         "a group may run twice, because the removed node %s has not reported a stop",
-        "power %s off, then on this node run\nha fence-confirm %s"),
+        "power %s off, then on this node run `ha fence-confirm %s`"),
     /**
      * With a fence device, it is fenced if ha.cf still lists it. Without fencing or self-fencing,
      * the wait ends after the vote timeout, or after {@code initdead} if this daemon has had no
      * heartbeat from it.
      */
     NODE_UNACCOUNTED(
-        SubjectType.NODE,
         "no group starts, because %s may run groups under other cluster settings",
-        "reconnect %s, or power it off and run\nha fence-confirm %s"),
+        "reconnect %s, or power it off and run `ha fence-confirm %s`"),
     OMITTED_BY_PEER(
-        SubjectType.NODE,
         "no group starts, because the ha.cf of %s does not list this node",
         "start %s with this node in its ha.cf, or disable heartbeat here; if that node"
-            + " is gone for good, see\nha accept-members --help"),
+            + " is gone for good, see `ha accept-members --help`"),
     /**
      * The change needs a majority of the old and of the new members or, without quorum, every node
      * that remains.
      */
     MEMBER_CHANGE_PENDING(
-        SubjectType.NODE,
         "no group starts, because too few nodes have the new cluster settings of %s",
         "start the missing nodes with the new ha.cf; if they are"
-            + " gone for good, see\nha accept-members --help"),
+            + " gone for good, see `ha accept-members --help`"),
     PEER_HOLDS_STARTS(
-        SubjectType.NODE,
         "no group starts, because %s reports a difference in the cluster settings",
-        "run\nha status on %s"),
+        "run `ha status` on %s"),
     PROTECTION_DIFFERS(
-        SubjectType.NODE,
         "%s lacks the fence device that another node has",
-        "add a fence device to ha.cf on %s and run\nha reload there, or remove it from"
+        "add a fence device to ha.cf on %s and run `ha reload` there, or remove it from"
             + " all nodes"),
     PROTECTION_MISSING(
-        SubjectType.NODE,
         "a takeover waits, because %s relied on a protection that this node lacks",
-        "load the ha.cf of %s on this node, or power it off and run\nha fence-confirm %s"),
+        "load the ha.cf of %s on this node, or power it off and run `ha fence-confirm %s`"),
     PEER_KEY_DIFFERS(
-        SubjectType.NODE,
         "no group starts, because the packets of %s fail authentication",
         "if this node was removed, disable heartbeat here; otherwise give both nodes the"
-            + " same authkeys or, if %s is off, run\nha fence-confirm %s"),
+            + " same authkeys or, if %s is off, run `ha fence-confirm %s`"),
     WAITING_FOR_ALL(
-        SubjectType.NODE,
         "no group starts, because wait_for_all waits for %s",
-        "start heartbeat on %s, or power it off and run\nha fence-confirm %s"),
-    ALL_GROUPS_DISABLED(
-        SubjectType.NODE, "all groups are disabled", "to start a group, run\nha enable GROUP"),
+        "start heartbeat on %s, or power it off and run `ha fence-confirm %s`"),
+    ALL_GROUPS_DISABLED("all groups are disabled", "to start a group, run `ha enable GROUP`"),
     /**
      * That host is probably a member that has never sent a heartbeat. Critical if no other node
      * runs the group.
@@ -275,14 +232,14 @@ public record StatusProblem(
             + " firewall"),
     /** Critical if no other node runs it. */
     GROUP_FAILED(
-        SubjectType.GROUP, "group %s has failed to start", "fix the cause, then run\nha clear %s"),
+        SubjectType.GROUP, "group %s has failed to start", "fix the cause, then run `ha clear %s`"),
     /** Critical. No other node may start it. The daemon notices a manual stop within a minute. */
     GROUP_BLOCKED(
         SubjectType.GROUP,
         "group %s could not be stopped",
-        "on that node, stop the resource that\nha explain %s names"),
+        "on that node, stop the resource that `ha explain %s` names"),
     /** Critical. */
-    GROUP_NOT_RUNNING(SubjectType.GROUP, "group %s runs nowhere", "run\nha explain %s"),
+    GROUP_NOT_RUNNING(SubjectType.GROUP, "group %s runs nowhere", "run `ha explain %s`"),
     /** Critical. */
     GROUP_MULTIPLE_OWNERS(
         SubjectType.GROUP,
@@ -292,7 +249,7 @@ public record StatusProblem(
     MONITOR_FAILED(
         SubjectType.GROUP,
         "a monitor of group %s has failed",
-        "fix the cause, then run\nha clear %s"),
+        "fix the cause, then run `ha clear %s`"),
     /** Its {@code status} gives no result, or its monitor's URL or command cannot run. */
     RESOURCE_UNKNOWN(
         SubjectType.GROUP,
@@ -306,7 +263,7 @@ public record StatusProblem(
     CHECK_FAILING(
         SubjectType.CHECK,
         "check %s is failing",
-        "repair what it tests;\nha status --verbose shows its effect"),
+        "repair what it tests; `ha status --verbose` shows its effect"),
     /**
      * Critical if another host also answers for it, if it is missing, or if its lease cannot be
      * renewed. Otherwise its announcement was not confirmed.
@@ -319,45 +276,43 @@ public record StatusProblem(
     SERVICE_WITHOUT_SERVER(
         SubjectType.SERVICE,
         "service %s has no server",
-        "repair its real servers;\nha director shows their health checks"),
-    LOAD_BALANCER_FAILED(
-        SubjectType.NODE, "the load balancer on %s needs attention", "run\nha director"),
+        "repair its real servers; `ha director` shows their health checks"),
+    LOAD_BALANCER_FAILED("the load balancer on %s needs attention", "run `ha director`"),
     OBSERVER_DIFFERENCE(
-        SubjectType.NODE,
         "the cluster differs from what heartbeat4j would do, as observed on %s",
-        "run\nha explain --observe before you migrate"),
+        "run `ha explain --observe` before you migrate"),
     /** Critical. Some of its resources have not run for 30 s. */
     GROUP_INCOMPLETE(
         SubjectType.GROUP,
         "group %s is not running completely",
-        "on the node that has it, run\nha explain %s"),
+        "on the node that has it, run `ha explain %s`"),
     /** The stop has taken more than 30 s. */
     GROUP_NOT_STOPPED(
         SubjectType.GROUP,
         "group %s is disabled, but has not stopped",
-        "on the node that has it, run\nha explain %s"),
+        "on the node that has it, run `ha explain %s`"),
     GROUP_UNMANAGED(
         SubjectType.GROUP,
         "group %s is in maintenance",
-        "when the work is done, run\nha maintenance --off %s, or omit the group if the"
+        "when the work is done, run `ha maintenance --off %s`, or omit the group if the"
             + " whole cluster is in maintenance"),
     /** Critical. The cluster does not stop it. Disable it at boot too. */
     STRAY_RESOURCE(
         SubjectType.GROUP,
         "a resource of group %s runs outside the cluster's control",
-        "stop that copy manually, then check the data; to find it, on its node run\nha status"),
+        "stop that copy manually, then check the data; to find it, on its node run `ha status`"),
     /**
      * After a failed start, the warning stays until a start succeeds there or that daemon restarts.
      */
     STANDBY_FAILED(
         SubjectType.GROUP,
         "group %s has failed on a node that should be able to take it over",
-        "fix the cause on that node, then run\nha clear %s"),
+        "fix the cause on that node, then run `ha clear %s`"),
     /** Until it has one, it is not monitored or restarted. */
     GROUP_UNOWNED(
         SubjectType.GROUP,
         "group %s runs, but has no owner yet",
-        "start no second copy; to see what the cluster waits for, run\nha explain %s"),
+        "start no second copy; to see what the cluster waits for, run `ha explain %s`"),
     /**
      * A peer has been silent for 30 s beyond {@code deadtime} without being declared dead, or no
      * heartbeat has reported the group since an outage, a maintenance or an absence of over 30 s
@@ -366,7 +321,7 @@ public record StatusProblem(
     GROUP_UNCONFIRMED(
         SubjectType.GROUP,
         "group %s is not confirmed to run",
-        "check that the daemon runs on every node, then run\nha explain %s"),
+        "check that the daemon runs on every node, then run `ha explain %s`"),
     /**
      * Every other node is in standby, unhealthy or outdated, or lacks a script, its watchdog or its
      * tie-breakers.
@@ -380,40 +335,35 @@ public record StatusProblem(
      * their commands and URLs.
      */
     CONFIGURATION_DIFFERS(
-        SubjectType.NODE,
         "the configuration of %s differs",
-        "on this node (or on %s, to keep a manual edit there), run\nha apply"),
+        "on this node (or on %s, to keep a manual edit there), run `ha apply`"),
     /**
      * It has missed an applied change, so it gets no failback and no group that the change has
      * redefined.
      */
-    NODE_OUTDATED(
-        SubjectType.NODE,
-        "node %s is outdated",
-        "to give %s the newest files, run on any node\nha apply"),
+    NODE_OUTDATED("node %s is outdated", "to give %s the newest files, run on any node `ha apply`"),
     /** A change of haresources has not finished after 30 s. */
     RELOAD_INCOMPLETE(
-        SubjectType.NODE,
         "the resources on %s do not match its haresources",
-        "reload all nodes, or find the resource that does not start or stop with\nha explain"),
+        "reload all nodes, or find the resource that does not start or stop with `ha explain`"),
     /** Critical if that problem is critical. */
-    PEER_PROBLEM(SubjectType.NODE, "node %s reports a problem of its own", "run\nha status on %s"),
+    PEER_PROBLEM("node %s reports a problem of its own", "run `ha status` on %s"),
     /**
      * No replica that has every commit is ready to become primary, or a setting of the database
      * defeats synchronous replication.
      */
     NO_SYNCHRONOUS_REPLICA(
-        SubjectType.GROUP, "a database of group %s has no synchronous replica", "run\nha replica"),
+        SubjectType.GROUP, "a database of group %s has no synchronous replica", "run `ha replica`"),
     /** The replica's node is online. A rewind or a copy may be in progress. */
     REPLICA_NOT_STREAMING(
         SubjectType.GROUP,
         "a replica of a database of group %s does not stream",
-        "run\nha replica"),
+        "run `ha replica`"),
     /** Its data is missing, foreign, outdated or diverged. Run {@code ha replica copy} there. */
     REPLICA_NEEDS_COPY(
         SubjectType.GROUP,
         "a replica of a database of group %s needs a full copy",
-        "on that node, run\nha replica copy"),
+        "on that node, run `ha replica copy`"),
     /**
      * The cluster neither promotes nor rewinds that data. On its node, {@code ha replica
      * accept-loss} keeps it, and {@code ha replica copy} discards it.
@@ -421,7 +371,7 @@ public record StatusProblem(
     DATA_RESTORED(
         SubjectType.GROUP,
         "the data of a database of group %s has been restored or replaced on a node",
-        "run\nha replica"),
+        "run `ha replica`"),
     /**
      * An online member lacks the newest record or sends no reports, no majority has confirmed the
      * record, or replication has not been set up.
@@ -429,45 +379,49 @@ public record StatusProblem(
     RECORD_INCOMPLETE(
         SubjectType.GROUP,
         "the replication record of a database of group %s is incomplete",
-        "run\nha replica"),
+        "run `ha replica`"),
     /** Critical. The primary has no replica, and may not or cannot continue without one. */
     COMMITS_WAITING(
         SubjectType.GROUP,
         "commits to a database of group %s wait for a replica",
-        "run\nha replica"),
+        "run `ha replica`"),
 
     /**
      * A data node lacks something that a takeover or its clients need, such as a valid
      * configuration, a locale or a replay that keeps up.
      */
     DATABASE_CHECK_FAILED(
-        SubjectType.GROUP, "a node of a database of group %s is not ready", "run\nha replica"),
+        SubjectType.GROUP, "a node of a database of group %s is not ready", "run `ha replica`"),
 
     /**
      * Clients that work with the primary may fail after a takeover, for example because of
      * pg_hba.conf.
      */
     DATABASE_NODES_DIFFER(
-        SubjectType.GROUP, "the nodes of a database of group %s differ", "run\nha replica");
+        SubjectType.GROUP, "the nodes of a database of group %s differ", "run `ha replica`");
 
     private final SubjectType subjectType;
     private final String summary;
+    private final NextStep remedy;
 
-    /** A newline takes the place of the space before the first command. */
-    private final String nextStep;
+    /** A code whose subject is a node. */
+    Code(String summary, String remedy) {
+      this(SubjectType.NODE, summary, remedy);
+    }
 
-    Code(SubjectType subjectType, String summary, String nextStep) {
+    /** In both sentences, %s stands for the subject. Backticks enclose the remedy's command. */
+    Code(SubjectType subjectType, String summary, String remedy) {
       this.subjectType = subjectType;
       this.summary = summary;
-      this.nextStep = nextStep;
+      String[] parts = remedy.split("`", -1);
+      this.remedy =
+          parts.length == 1
+              ? new NextStep(remedy)
+              : new NextStep(parts[0].strip(), parts[1], parts[2]);
     }
 
     public String summaryFor(String subject) {
       return summary.replace("%s", subject);
-    }
-
-    private String nextStepFor(String subject) {
-      return nextStep.replace('\n', ' ').replace("%s", subject);
     }
 
     public SubjectType subjectType() {
@@ -482,12 +436,12 @@ public record StatusProblem(
 
   public StatusProblem withCause(String sentence) {
     return new StatusProblem(
-        code, severity, subject, text, nextStep, label, Optional.of(sentence), failures);
+        code, severity, subject, text, remedy, label, Optional.of(sentence), failures);
   }
 
   /** This problem with at least one failed resource as its reason, and a text that names them. */
   public StatusProblem withFailures(List<ResourceFailure> found, String newText) {
-    String step = found.getFirst().nextStep(subject).replace('\n', ' ');
+    NextStep step = found.getFirst().remedy(subject);
     return new StatusProblem(code, severity, subject, newText, step, label, cause, found);
   }
 
@@ -495,32 +449,19 @@ public record StatusProblem(
   StatusProblem withLabels(GroupLabels labels) {
     Optional<String> own =
         labels.labelOf(subject).filter(_ -> code.subjectType == SubjectType.GROUP);
-    String step =
-        nextStep.equals(standardStep(subject)) ? standardStep(own.orElse(subject)) : nextStep;
+    NextStep step =
+        remedy.equals(standardStep(subject)) ? standardStep(own.orElse(subject)) : remedy;
     return new StatusProblem(
         code, severity, subject, labels.applyTo(text), step, own, cause, failures);
   }
 
-  /** The next step, divided before its command; undivided if another release has worded it. */
-  public List<String> nextStepParts() {
-    // Only the problems of a database have both a group and a cause. Each words its own step.
-    int shell = nextStep.indexOf(RUN);
-    int command = shell < 0 ? nextStep.lastIndexOf(" ha ") : shell + RUN.length() - 1;
-    if (code.subjectType == SubjectType.GROUP && cause.isPresent() && command > 0) {
-      return List.of(nextStep.substring(0, command), nextStep.substring(command + 1));
-    }
-    List<String> parts = standardStepParts(label.orElse(subject));
-    return String.join(" ", parts).equals(nextStep) ? parts : List.of(nextStep);
+  private NextStep standardStep(String name) {
+    return failures.isEmpty() ? code.remedy.withName(name) : failures.getFirst().remedy(name);
   }
 
-  private String standardStep(String name) {
-    return String.join(" ", standardStepParts(name));
-  }
-
-  private List<String> standardStepParts(String name) {
-    String step =
-        failures.isEmpty() ? code.nextStep.replace("%s", name) : failures.getFirst().nextStep(name);
-    return step.lines().toList();
+  /** The remedy as a sentence. */
+  public String nextStep() {
+    return remedy.text();
   }
 
   /** A sentence without script output, in which only the subject can have arguments. */
@@ -546,8 +487,8 @@ public record StatusProblem(
           case NODE, ADDRESS, SERVICE -> subject;
         };
     String shown = label.orElse(name);
-    String step =
-        name.equals(subject) || !nextStep.contains(subject) ? nextStep : standardStep(shown);
+    NextStep step =
+        name.equals(subject) || !nextStep().contains(subject) ? remedy : standardStep(shown);
     return new StatusProblem(code, severity, name, summary(shown), step, label, cause, failures);
   }
 }

@@ -1,5 +1,6 @@
 package heartbeat4j.protocol.replication.status;
 
+import heartbeat4j.protocol.model.NextStep;
 import heartbeat4j.protocol.model.status.StatusProblem;
 import heartbeat4j.protocol.model.status.StatusProblem.Code;
 import heartbeat4j.protocol.model.status.StatusProblem.Severity;
@@ -10,9 +11,13 @@ import heartbeat4j.protocol.model.status.StatusProblem.Severity;
  * @param reason a clause that may be served without authentication
  * @param detail a node's own explanation, which can quote a program; may be empty
  */
-record Diagnosis(Code code, String reason, String detail, String nextStep) {
-  Diagnosis(Code code, String reason, String nextStep) {
+record Diagnosis(Code code, String reason, String detail, NextStep nextStep) {
+  Diagnosis(Code code, String reason, NextStep nextStep) {
     this(code, reason, "", nextStep);
+  }
+
+  Diagnosis(Code code, String reason, String advice) {
+    this(code, reason, new NextStep(advice));
   }
 
   StatusProblem toProblem(String group, String database) {

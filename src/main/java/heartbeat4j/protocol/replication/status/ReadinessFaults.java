@@ -2,9 +2,9 @@ package heartbeat4j.protocol.replication.status;
 
 import static java.util.stream.Collectors.joining;
 
+import heartbeat4j.protocol.model.NextStep;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.status.DatabaseStatus;
-import heartbeat4j.protocol.model.status.StatusProblem;
 import heartbeat4j.protocol.model.status.StatusProblem.Code;
 import heartbeat4j.protocol.replication.model.ServerReadiness;
 import heartbeat4j.protocol.replication.model.UnmetCondition;
@@ -48,7 +48,9 @@ record ReadinessFaults(DatabaseFacts facts) {
     for (NodeName node : nodes) {
       facts.readinessOf(node).unmet().stream()
           .filter(it -> !it.kind().isWarning())
-          .forEach(it -> notes.add(new DatabaseStatus.Note(it.describe(node), it.remedy())));
+          .forEach(
+              it ->
+                  notes.add(new DatabaseStatus.Note(it.describe(node), new NextStep(it.remedy()))));
     }
     return notes;
   }
@@ -62,21 +64,21 @@ record ReadinessFaults(DatabaseFacts facts) {
   }
 
   /** The node has worded the remedy, unless the best one depends on the rest of the cluster. */
-  String remedy(NodeName node, UnmetCondition condition) {
+  NextStep remedy(NodeName node, UnmetCondition condition) {
     List<NodeName> named = facts.namedNodes();
     if (condition.kind() == UnmetCondition.Kind.NOT_SET_UP && !named.isEmpty()) {
       boolean possible = facts.isPrimaryRunning() && facts.silentMembers().isEmpty();
-      return (possible ? "" : "when all members and the primary run, ")
-          + condition.remedy()
-          + " on "
-          + named.getFirst();
+      return new NextStep(condition.remedy())
+          .precededBy(possible ? "" : "when all members and the primary run, ")
+          .followedBy(" on " + named.getFirst());
     }
     if (condition.kind() != UnmetCondition.Kind.PROGRAM_REPLACED) {
-      return condition.remedy();
+      return new NextStep(condition.remedy());
     }
     if (!facts.readinessOf(node).permitsRestart()) {
-      return "first solve the other problems of %s, because its server might not start again"
-          .formatted(node);
+      return new NextStep(
+          "first solve the other problems of %s, because its server might not start again"
+              .formatted(node));
     }
     boolean movable =
         named.size() == 2
@@ -84,8 +86,9 @@ record ReadinessFaults(DatabaseFacts facts) {
             && facts.canTakeOver(named.getLast())
             && !facts.view().settings().suspended();
     return movable
-        ? "run ha move %s %s on %s".formatted(facts.context().group(), named.getLast(), node)
-        : condition.remedy();
+        ? new NextStep(
+            "run", "ha move " + facts.context().group() + " " + named.getLast(), " on " + node)
+        : new NextStep(condition.remedy());
   }
 
   private List<Diagnosis> compare(NodeName node, NodeName primary) {
@@ -97,28 +100,35 @@ record ReadinessFaults(DatabaseFacts facts) {
 
   private Diagnosis diagnose(ServerReadiness.Aspect aspect, NodeName node, NodeName primary) {
     String nodes = primary + " and " + node;
+    Code differ = Code.DATABASE_NODES_DIFFER;
     return switch (aspect) {
       case PASSWORD ->
-          difference(
+          new Diagnosis(
+              differ,
               nodes + " have different replication passwords",
               "copy heartbeat.pgpass in PostgreSQL's configuration directory from %s to %s"
                   .formatted(primary, node));
       case ACCESS_RULES ->
-          difference(
-              "the rules in pg_hba.conf or pg_ident.conf differ between " + nodes, adviseApply(""));
+          new Diagnosis(
+              differ,
+              "the rules in pg_hba.conf or pg_ident.conf differ between " + nodes,
+              adviseApply(""));
       case LISTENER ->
-          difference(
+          new Diagnosis(
+              differ,
               "port, ssl or listen_addresses admit other clients on %s than on %s"
                   .formatted(node, primary),
               adviseApply(" --restart"));
       case SESSION_SETTINGS, SETTINGS ->
-          difference(
+          new Diagnosis(
+              differ,
               "default_transaction_read_only, search_path or the preloaded libraries differ between"
                   + " "
                   + nodes,
               adviseApply(" --restart"));
       case COLLATIONS ->
-          difference(
+          new Diagnosis(
+              differ,
               nodes
                   + " have different collation versions, so an index can give wrong results on one"
                   + " of them",
@@ -127,13 +137,9 @@ record ReadinessFaults(DatabaseFacts facts) {
     };
   }
 
-  private String adviseApply(String option) {
+  private NextStep adviseApply(String option) {
     String database = facts.name().replaceFirst("^primary::", "");
-    return "on the node with the right files%sha replica apply%s %s"
-        .formatted(StatusProblem.RUN, option, database);
-  }
-
-  private static Diagnosis difference(String reason, String nextStep) {
-    return new Diagnosis(Code.DATABASE_NODES_DIFFER, reason, nextStep);
+    return new NextStep(
+        "on the node with the right files, run:", "ha replica apply" + option + " " + database);
   }
 }

@@ -2,6 +2,7 @@ package heartbeat4j.protocol.replication.status;
 
 import static heartbeat4j.protocol.replication.status.DatabaseFacts.join;
 
+import heartbeat4j.protocol.model.NextStep;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.status.DatabaseStatus.State;
 import heartbeat4j.protocol.model.status.StatusProblem.Code;
@@ -65,7 +66,7 @@ final class ReplicationFaults {
                 Code.COMMITS_WAITING,
                 "commits on " + node + " wait for a replica",
                 cause.map(it -> it.describe(node)).orElse(facts.detailOf(node)),
-                cause.map(UnmetCondition::remedy).orElse(nextStep)));
+                new NextStep(cause.map(UnmetCondition::remedy).orElse(nextStep))));
       }
     }
   }
@@ -77,7 +78,10 @@ final class ReplicationFaults {
             Code.RECORD_INCOMPLETE,
             node,
             "%s is online, but sends no replication reports",
-            "if it lasts, run ha apply, or upgrade %s if it runs a release before 4.4.0");
+            new NextStep(
+                "if it lasts, run",
+                "ha apply",
+                ", or upgrade %s if it runs a release before 4.4.0"));
       }
     }
   }
@@ -147,7 +151,7 @@ final class ReplicationFaults {
           Code.NO_SYNCHRONOUS_REPLICA,
           replica,
           "the synchronous replica %s cannot become primary",
-          "wait a few seconds; if it lasts, run ha explain on %s");
+          new NextStep("wait a few seconds; if it lasts, run", "ha explain", " on %s"));
     }
   }
 
@@ -195,12 +199,9 @@ final class ReplicationFaults {
   }
 
   private void addNeedsCopy(NodeName node) {
-    String copy =
-        (facts.isPrimaryRunning() ? "" : "when the primary runs, ")
-            + "run ha replica copy "
-            + facts.name()
-            + " on %s";
-    String nextStep =
+    String advice = facts.isPrimaryRunning() ? "run" : "when the primary runs, run";
+    var copy = new NextStep(advice, "ha replica copy " + facts.name(), " on %s");
+    NextStep nextStep =
         facts.readinessOf(node).unmet().stream()
             .filter(it -> PRECEDE_COPY.contains(it.kind()))
             .findFirst()
@@ -249,13 +250,17 @@ final class ReplicationFaults {
     };
   }
 
+  private void add(Code code, NodeName node, String reason, String advice) {
+    add(code, node, reason, new NextStep(advice));
+  }
+
   /** In both sentences, %s stands for the node. */
-  private void add(Code code, NodeName node, String reason, String nextStep) {
+  private void add(Code code, NodeName node, String reason, NextStep nextStep) {
     found.add(
         new Diagnosis(
             code,
             reason.replace("%s", node.text()),
             facts.detailOf(node),
-            nextStep.replace("%s", node.text())));
+            nextStep.withName(node.text())));
   }
 }

@@ -1,5 +1,6 @@
 package heartbeat4j.protocol.replication.status;
 
+import heartbeat4j.protocol.model.NextStep;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.status.DatabaseStatus.State;
 import heartbeat4j.protocol.model.status.StatusProblem.Code;
@@ -27,7 +28,7 @@ record RestoreFaults(DatabaseFacts facts) {
         describeChoice(node));
   }
 
-  String describeChoice(NodeName node) {
+  NextStep describeChoice(NodeName node) {
     String recovery =
         facts.readinessOf(node).unmet().stream()
             .filter(it -> it.kind() == UnmetCondition.Kind.RESTORE_UNFINISHED)
@@ -35,10 +36,12 @@ record RestoreFaults(DatabaseFacts facts) {
             .findFirst()
             .orElse("");
     boolean blocked = facts.isPrimaryRunning() && facts.view().settings().suspended();
-    return (blocked ? "first end the maintenance; " : "")
-        + ("to keep it and give up all later commits, %srun ha replica accept-loss %s on %s;"
-                + " to discard it, %srun ha replica copy %s on %s")
-            .formatted(recovery, facts.name(), node, describeWayToPrimary(), facts.name(), node);
+    String advice =
+        ("to keep it and give up all later commits, %srun ha replica accept-loss %s on %s;"
+                + " to discard it, %srun")
+            .formatted(recovery, facts.name(), node, describeWayToPrimary());
+    return new NextStep(advice, "ha replica copy " + facts.name(), " on " + node)
+        .precededBy(blocked ? "first end the maintenance; " : "");
   }
 
   /** A copy needs a primary on another node. */

@@ -2,6 +2,7 @@ package heartbeat4j.protocol.replication.status;
 
 import static heartbeat4j.protocol.replication.status.DatabaseFacts.join;
 
+import heartbeat4j.protocol.model.NextStep;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.status.DatabaseStatus.State;
 import heartbeat4j.protocol.model.status.StatusProblem.Code;
@@ -22,7 +23,7 @@ record StartObstacles(DatabaseFacts facts) {
    * @param predicate continues a sentence whose subject is the node
    * @param mayLast only accepting a loss helps if the remedy is impossible
    */
-  private record NodeObstacle(NodeName node, String predicate, String remedy, boolean mayLast) {}
+  private record NodeObstacle(NodeName node, String predicate, NextStep remedy, boolean mayLast) {}
 
   Optional<Diagnosis> find() {
     if (facts.view().record().isEmpty()) {
@@ -61,7 +62,7 @@ record StartObstacles(DatabaseFacts facts) {
       return new Diagnosis(
           Code.RECORD_INCOMPLETE,
           self + " has not received the replication record",
-          "wait until the primary sends it; on another node, run ha status");
+          new NextStep("wait until the primary sends it; on another node, run", "ha status"));
     }
     if (!silent.isEmpty()) {
       return new Diagnosis(
@@ -73,7 +74,7 @@ record StartObstacles(DatabaseFacts facts) {
         Code.RECORD_INCOMPLETE,
         (holders.isEmpty() ? "no member has" : "too few members have")
             + " a replication record, so replication has been ended or was never set up",
-        "on the node with the newest data, run " + initCommand());
+        new NextStep("on the node with the newest data, run", initCommand()));
   }
 
   private String initCommand() {
@@ -84,10 +85,12 @@ record StartObstacles(DatabaseFacts facts) {
     return new Diagnosis(
         Code.RECORD_INCOMPLETE,
         "too many members have lost the replication record, so no node can be promoted",
-        ("with all members up, run ha replica accept-loss %s on the node with the newest data; the"
-                + " last known primary is %s; if replication has been ended since, run %s there"
-                + " instead")
-            .formatted(facts.name(), record.primary(), initCommand()));
+        new NextStep(
+            "with all members up, run",
+            "ha replica accept-loss " + facts.name(),
+            (" on the node with the newest data; the last known primary is %s; if replication has"
+                    + " been ended since, run %s there instead")
+                .formatted(record.primary(), initCommand())));
   }
 
   private Diagnosis diagnoseMinority() {
@@ -98,9 +101,13 @@ record StartObstacles(DatabaseFacts facts) {
         Code.RECORD_INCOMPLETE,
         "no majority of the members is online, so it is unknown which node has all commits",
         facts.context().quorate() && usable
-            ? "%s; if that is impossible and they are off, run ha replica accept-loss %s on %s"
-                .formatted(start, facts.name(), self)
-            : start + "; if that is impossible, see \"Run without a majority\" in the manual");
+            ? acceptLoss(start + "; if that is impossible and they are off, run", self)
+            : new NextStep(
+                start + "; if that is impossible, see \"Run without a majority\" in the manual"));
+  }
+
+  private NextStep acceptLoss(String advice, NodeName node) {
+    return new NextStep(advice, "ha replica accept-loss " + facts.name(), " on " + node);
   }
 
   private String remedyForSilentMembers() {
@@ -123,7 +130,7 @@ record StartObstacles(DatabaseFacts facts) {
     // A named node that is only away has every commit, so bringing it back comes first.
     if (restored.isPresent()
         && facts.namedNodes().stream().allMatch(it -> facts.isRestored(it) || hasLostCommits(it))) {
-      String choice = new RestoreFaults(facts).describeChoice(restored.get());
+      NextStep choice = new RestoreFaults(facts).describeChoice(restored.get());
       return Optional.of(
           new Diagnosis(Code.NO_SYNCHRONOUS_REPLICA, facts.describeCopies(record), choice));
     }
@@ -149,33 +156,37 @@ record StartObstacles(DatabaseFacts facts) {
                         .orElse(facts.detailOf(it)))
             .filter(it -> !it.isEmpty())
             .collect(Collectors.joining("; "));
-    String remedies =
+    NextStep remedies =
         // A remedy that ends with a shell command must come last.
         obstacles.stream()
             .sorted(Comparator.comparing(it -> facts.obstacleOf(it.node()).isPresent()))
             .map(NodeObstacle::remedy)
-            .collect(Collectors.joining(", or "));
-    String wayOut =
-        obstacles.stream().allMatch(NodeObstacle::mayLast) ? describeAcceptingLoss(record) : "";
+            .reduce((first, second) -> second.precededBy(first.text() + ", or "))
+            .orElseThrow();
+    if (obstacles.stream().allMatch(NodeObstacle::mayLast)) {
+      remedies = offerAcceptingLoss(remedies, record);
+    }
     return Optional.of(
-        new Diagnosis(Code.NO_SYNCHRONOUS_REPLICA, reason + states, details, remedies + wayOut));
+        new Diagnosis(Code.NO_SYNCHRONOUS_REPLICA, reason + states, details, remedies));
   }
 
   private Optional<NodeObstacle> obstacleOf(NodeName node) {
     if (facts.stateOf(node) == State.OFFLINE) {
-      return Optional.of(new NodeObstacle(node, "is dead", "start " + node, true));
+      return Optional.of(new NodeObstacle(node, "is dead", new NextStep("start " + node), true));
     }
     Optional<UnmetCondition> unmet = facts.obstacleOf(node);
     if (unmet.isPresent()) {
       return Optional.of(
-          new NodeObstacle(node, "cannot become primary", unmet.get().remedy(), false));
+          new NodeObstacle(
+              node, "cannot become primary", new NextStep(unmet.get().remedy()), false));
     }
     if (hasLostCommits(node)) {
-      String remedy = "repair the database on " + node;
+      var remedy = new NextStep("repair the database on " + node);
       return Optional.of(new NodeObstacle(node, "cannot become primary", remedy, true));
     }
+    var online = new NextStep("run", "ha online " + node);
     return facts.context().standby().contains(node)
-        ? Optional.of(new NodeObstacle(node, "is in standby", "run ha online " + node, false))
+        ? Optional.of(new NodeObstacle(node, "is in standby", online, false))
         : Optional.empty();
   }
 
@@ -185,21 +196,16 @@ record StartObstacles(DatabaseFacts facts) {
   }
 
   /** Suggests the node of the present history whose log ends last. */
-  private String describeAcceptingLoss(ReplicationRecord record) {
+  private NextStep offerAcceptingLoss(NextStep remedy, ReplicationRecord record) {
+    String commits = record.replica().isEmpty() ? "those commits" : "the newest commits";
     return facts.view().settings().dataNodes().stream()
         .filter(it -> facts.reportOf(it).isPresent() && !lacksUsableData(it, record))
         .max(
             Comparator.comparing((NodeName it) -> record.lineage().nodes().contains(it))
                 .thenComparing(
                     it -> facts.reportOf(it).map(Report::secured).orElse(LogPosition.NONE)))
-        .map(
-            it ->
-                "; to give %s up, run ha replica accept-loss %s on %s"
-                    .formatted(
-                        record.replica().isEmpty() ? "those commits" : "the newest commits",
-                        facts.name(),
-                        it))
-        .orElse("");
+        .map(it -> acceptLoss(remedy.text() + "; to give " + commits + " up, run", it))
+        .orElse(remedy);
   }
 
   /** A replica whose data is empty, damaged or another database's reports no position. */
