@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.linux.HelperProcess;
-import heartbeat4j.protocol.model.status.StatusProblem;
 import heartbeat4j.protocol.replication.model.DatabaseState;
 import heartbeat4j.protocol.replication.model.UnmetCondition;
 import java.io.IOException;
@@ -123,8 +122,8 @@ class LoweredCommitsIT extends ServerPair {
 
   private void followRemedies() throws IOException {
     for (var warning = findWarning(); warning.isPresent(); warning = findWarning()) {
-      String remedy = warning.get().remedy();
-      String command = remedy.split(StatusProblem.RUN, 2)[1];
+      String remedy = warning.get().remedy().text();
+      String command = warning.get().remedy().command();
       String socket = Postmaster.find(alice.cluster()).orElseThrow().socketDirectory();
       PostgresqlNode.shell("cd / && PGHOST=" + socket + " " + command);
       var followed = warning;

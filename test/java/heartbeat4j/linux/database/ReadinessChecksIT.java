@@ -200,7 +200,7 @@ class ReadinessChecksIT extends ServerPair {
 
     assertContains(
         "pg_terminate_backend(" + pid + ")",
-        awaitUnmet(bob, UnmetCondition.Kind.REPLAY_STALLED).remedy());
+        awaitUnmet(bob, UnmetCondition.Kind.REPLAY_STALLED).remedy().text());
     alice.crash();
     bob.done(new DriverOperation.Promote());
     assertEquals(Data.REPLICA, bob.inspect().data());
@@ -215,7 +215,8 @@ class ReadinessChecksIT extends ServerPair {
     alice.sql("INSERT INTO rows VALUES (1)");
 
     assertContains(
-        "pg_wal_replay_resume()", awaitUnmet(bob, UnmetCondition.Kind.REPLAY_STALLED).remedy());
+        "pg_wal_replay_resume()",
+        awaitUnmet(bob, UnmetCondition.Kind.REPLAY_STALLED).remedy().text());
     bob.sql("SELECT pg_wal_replay_resume()");
     awaitReady(bob);
   }
@@ -249,7 +250,8 @@ class ReadinessChecksIT extends ServerPair {
   void nodeThatItsOwnRulesDoNotAdmitHasNotBeenSetUp() throws IOException {
     Files.writeString(rulesOf(bob), "local all all peer\nhost replication all ::1/128 md5\n");
 
-    assertContains("ha replica init", awaitUnmet(bob, UnmetCondition.Kind.NOT_SET_UP).remedy());
+    assertContains(
+        "ha replica init", awaitUnmet(bob, UnmetCondition.Kind.NOT_SET_UP).remedy().text());
   }
 
   private List<ServerReadiness.Aspect> differences() throws IOException {

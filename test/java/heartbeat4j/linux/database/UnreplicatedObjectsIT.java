@@ -4,7 +4,6 @@ import static heartbeat4j.linux.database.PostgresqlNode.shell;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import heartbeat4j.protocol.model.status.StatusProblem;
 import heartbeat4j.protocol.replication.model.DriverOperation.Copy;
 import heartbeat4j.protocol.replication.model.DriverOperation.Start;
 import heartbeat4j.protocol.replication.model.DriverOperation.Stop;
@@ -27,7 +26,7 @@ class UnreplicatedObjectsIT extends ServerPair {
     assertEquals("\"Bob's\"", warning.cause());
     assertContains("has tablespaces", bob.failure(new Copy(alice.source())));
 
-    alice.sql(warning.remedy().replaceFirst(".*(ALTER TABLE) \\(.*?\\)(.*?);.*", "$1$2"));
+    alice.sql(warning.remedy().advice().replaceFirst(".*(ALTER TABLE) \\(.*?\\)(.*?);.*", "$1$2"));
     follow(alice, warning);
     bob.copyAndFollow(alice);
   }
@@ -94,7 +93,7 @@ class UnreplicatedObjectsIT extends ServerPair {
 
   private static void follow(PostgresqlNode node, UnmetCondition condition) throws IOException {
     String socket = Postmaster.find(node.cluster()).orElseThrow().socketDirectory();
-    shell("cd / && PGHOST=" + socket + " " + condition.remedy().split(StatusProblem.RUN, 2)[1]);
+    shell("cd / && PGHOST=" + socket + " " + condition.remedy().command());
     node.await(it -> !it.readiness().unmet().contains(condition));
   }
 }

@@ -3,6 +3,7 @@ package heartbeat4j.linux.database;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import heartbeat4j.linux.HelperProcess;
+import heartbeat4j.protocol.model.NextStep;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.replication.model.LogPosition;
 import heartbeat4j.protocol.replication.model.UnmetCondition;
@@ -104,8 +105,9 @@ final class CatalogCheck {
   static UnmetCondition describe(List<String> causes, PostgresqlInstance instance, NodeName self) {
     String more = causes.size() == 1 ? "" : "; and %d more".formatted(causes.size() - 1);
     // A running server does not find a new locale.
-    String remedy =
-        "install what is missing, then " + HostChecks.runOn(self, instance.command("restart"));
+    NextStep remedy =
+        HostChecks.runOn(self, instance.command("restart"))
+            .precededBy("install what is missing, then ");
     return new UnmetCondition(
         UnmetCondition.Kind.DATABASE_UNUSABLE, causes.getFirst() + more, remedy);
   }

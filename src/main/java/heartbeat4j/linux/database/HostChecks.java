@@ -2,8 +2,8 @@ package heartbeat4j.linux.database;
 
 import heartbeat4j.linux.DurableFile;
 import heartbeat4j.linux.database.PostgresqlConfig.Assignment;
+import heartbeat4j.protocol.model.NextStep;
 import heartbeat4j.protocol.model.NodeName;
-import heartbeat4j.protocol.model.status.StatusProblem;
 import heartbeat4j.protocol.replication.model.DatabaseState.Data;
 import heartbeat4j.protocol.replication.model.UnmetCondition;
 import heartbeat4j.protocol.replication.model.UnmetCondition.Kind;
@@ -40,14 +40,13 @@ record HostChecks(PostgresqlCluster cluster, NodeName self) {
     return new UnmetCondition(UnmetCondition.Kind.NOT_INSTALLED, "", runOn(self, command));
   }
 
-  /** The end of a remedy. */
-  static String runOn(NodeName node, String command) {
-    return "on " + node + StatusProblem.RUN + command;
+  static NextStep runOn(NodeName node, String command) {
+    return new NextStep("on " + node + ", run:", command);
   }
 
   static UnmetCondition notSetUp(PostgresqlInstance instance, String cause) {
-    return new UnmetCondition(
-        UnmetCondition.Kind.NOT_SET_UP, cause, "run ha replica init postgresql::" + instance);
+    var remedy = new NextStep("run", "ha replica init postgresql::" + instance);
+    return new UnmetCondition(UnmetCondition.Kind.NOT_SET_UP, cause, remedy);
   }
 
   /** Cheap enough for each inspection. */
@@ -128,7 +127,9 @@ record HostChecks(PostgresqlCluster cluster, NodeName self) {
             .filter(it -> !it.value().matches("127\\S+|(.*[ ,])?(\\*|0\\.0\\.0\\.0|::)([ ,].*)?"))
             .map(it -> it.name() + " in " + it.file())
             .orElse("");
-    String restart = runOn(self, "ha replica apply --restart postgresql::" + cluster.instance());
+    NextStep restart =
+        runOn(self, "ha replica apply --restart postgresql::" + cluster.instance())
+            .precededBy("to use the configured value, ");
     String star = "set it to '*', unless it has the virtual IP and net.ipv4.ip_nonlocal_bind is 1";
     return Stream.of(
             new UnmetCondition(Kind.LIMIT_INHERITED, limits.toString(), restart),

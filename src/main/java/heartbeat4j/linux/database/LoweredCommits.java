@@ -63,7 +63,7 @@ final class LoweredCommits {
         new UnmetCondition(
             UnmetCondition.Kind.COMMITS_DO_NOT_WAIT,
             "synchronous_commit is " + cause,
-            (statements.isEmpty() ? "remove that setting, then " : "")
-                + HostChecks.runOn(self, command)));
+            HostChecks.runOn(self, command)
+                .precededBy(statements.isEmpty() ? "remove that setting, then " : "")));
   }
 }

@@ -1,5 +1,6 @@
 package heartbeat4j.linux.database;
 
+import heartbeat4j.protocol.model.NextStep;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.replication.model.DatabaseState;
 import heartbeat4j.protocol.replication.model.DatabaseState.Activity;
@@ -94,12 +95,11 @@ final class ReplayCheck {
   private static UnmetCondition describe(
       UnmetCondition.Kind kind, List<String> row, NodeName self) {
     String event = row.get(1);
-    String sql =
+    NextStep sql =
         HostChecks.runOn(
             self, "runuser -u postgres -- psql -p %s -c 'SELECT %%s'".formatted(row.get(3)));
     if (event.equals("RecoveryPause")) {
-      return new UnmetCondition(
-          kind, "it has been paused", sql.formatted("pg_wal_replay_resume()"));
+      return new UnmetCondition(kind, "it has been paused", sql.withName("pg_wal_replay_resume()"));
     }
     if (event.equals("RecoveryApplyDelay")) {
       return new UnmetCondition(
@@ -116,8 +116,8 @@ final class ReplayCheck {
           kind,
           "it waits for the session with pid %s, as max_standby_streaming_delay permits"
               .formatted(row.get(2)),
-          "let that session finish, or "
-              + sql.formatted("pg_terminate_backend(" + row.get(2) + ")"));
+          sql.withName("pg_terminate_backend(" + row.get(2) + ")")
+              .precededBy("let that session finish, or "));
     }
     return new UnmetCondition(
         kind,

@@ -3,6 +3,7 @@ package heartbeat4j.linux.database;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import heartbeat4j.linux.HelperProcess;
+import heartbeat4j.protocol.model.NextStep;
 import heartbeat4j.protocol.replication.model.ServerReadiness;
 import heartbeat4j.protocol.replication.model.UnmetCondition;
 import java.io.IOException;
@@ -131,14 +132,14 @@ record SessionCheck(
           new UnmetCondition(
               UnmetCondition.Kind.RESTART_WOULD_FAIL,
               row.get(1),
-              "correct that line, then " + runHere("reload")));
+              runHere("correct that line, then ", "reload")));
     }
     for (List<String> row : select(rows, "file")) {
       unmet.add(
           new UnmetCondition(
               UnmetCondition.Kind.RESTART_WOULD_FAIL,
               row.get(1),
-              "install that file or correct the setting, then " + runHere("reload")));
+              runHere("install that file or correct the setting, then ", "reload")));
     }
     for (List<String> row : select(rows, "admitted")) {
       unmet.add(
@@ -177,11 +178,11 @@ record SessionCheck(
   }
 
   private UnmetCondition describeRefusal(String cause) {
-    String remedy =
+    NextStep remedy =
         AUTHENTICATION.matcher(cause).find()
-            ? "let postgres log in without a password (local all postgres peer), then "
-                + runHere("reload")
-            : "remove that cause; if the warning stays, " + runHere("restart");
+            ? runHere(
+                "let postgres log in without a password (local all postgres peer), then ", "reload")
+            : runHere("remove that cause; if the warning stays, ", "restart");
     return new UnmetCondition(UnmetCondition.Kind.NO_SESSION, cause, remedy);
   }
 
@@ -191,7 +192,7 @@ record SessionCheck(
   }
 
   private Optional<UnmetCondition> examineSetting(List<String> row) throws IOException {
-    String remedy = "correct that setting, then " + runHere("reload");
+    NextStep remedy = runHere("correct that setting, then ", "reload");
     Optional<String> fatal = findFatalError(row);
     if (fatal.isPresent()) {
       return Optional.of(
@@ -207,8 +208,8 @@ record SessionCheck(
                 remedy));
   }
 
-  private String runHere(String action) {
-    return HostChecks.runOn(members.self(), cluster.instance().command(action));
+  private NextStep runHere(String first, String action) {
+    return HostChecks.runOn(members.self(), cluster.instance().command(action)).precededBy(first);
   }
 
   private static List<List<String>> select(List<List<String>> rows, String kind) {

@@ -1,5 +1,6 @@
 package heartbeat4j.linux.database;
 
+import heartbeat4j.protocol.model.NextStep;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.ShellWords;
 import heartbeat4j.protocol.replication.model.UnmetCondition;
@@ -44,18 +45,21 @@ final class UnreplicatedObjects {
   static UnmetCondition describe(List<String> row, NodeName self, int port) {
     Kind kind = Kind.valueOf(row.get(1));
     String name = row.get(3);
-    String psql = HostChecks.runOn(self, "runuser -u postgres -- psql -p " + port + " -c ");
-    String remedy =
+    NextStep psql = HostChecks.runOn(self, "runuser -u postgres -- psql -p " + port + " -c %s");
+    NextStep remedy =
         switch (kind) {
           case TABLESPACE ->
-              ("move its contents, which locks them, with ALTER DATABASE or with ALTER TABLE"
-                   + " (INDEX, MATERIALIZED VIEW) ALL IN TABLESPACE %s SET TABLESPACE pg_default;"
-                   + " then %s%s")
-                  .formatted(name, psql, ShellWords.quote("DROP TABLESPACE " + name));
-          case SLOT_ON_PRIMARY -> "after a switchover or failover, create each slot again";
+              psql.withName(ShellWords.quote("DROP TABLESPACE " + name))
+                  .precededBy(
+                      ("move its contents, which locks them, with ALTER DATABASE or with ALTER"
+                           + " TABLE (INDEX, MATERIALIZED VIEW) ALL IN TABLESPACE %s SET TABLESPACE"
+                           + " pg_default; then ")
+                          .formatted(name));
+          case SLOT_ON_PRIMARY ->
+              new NextStep("after a switchover or failover, create each slot again");
           default ->
-              "start its reader, or if it has none, %s\"SELECT pg_drop_replication_slot('%s')\""
-                  .formatted(psql, name);
+              psql.withName("\"SELECT pg_drop_replication_slot('" + name + "')\"")
+                  .precededBy("start its reader, or if it has none, ");
         };
     return new UnmetCondition(kind, row.get(2), remedy);
   }

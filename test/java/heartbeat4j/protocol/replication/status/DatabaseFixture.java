@@ -2,6 +2,7 @@ package heartbeat4j.protocol.replication.status;
 
 import heartbeat4j.config.model.DatabaseResource;
 import heartbeat4j.daemon.control.status.StatusEditor;
+import heartbeat4j.protocol.model.NextStep;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.status.StatusDocument;
 import heartbeat4j.protocol.replication.model.Ballot;
@@ -86,7 +87,12 @@ public final class DatabaseFixture {
   }
 
   public DatabaseFixture unmet(
-      NodeName node, UnmetCondition.Kind kind, String cause, String remedy) {
+      NodeName node, UnmetCondition.Kind kind, String cause, String advice) {
+    return unmet(node, kind, cause, new NextStep(advice));
+  }
+
+  public DatabaseFixture unmet(
+      NodeName node, UnmetCondition.Kind kind, String cause, NextStep remedy) {
     unmet
         .computeIfAbsent(node, _ -> new ArrayList<>())
         .add(new UnmetCondition(kind, cause, remedy));

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.protocol.model.NextStep;
 import heartbeat4j.protocol.model.status.DatabaseStatus.Note;
 import heartbeat4j.protocol.model.status.StatusProblem;
 import heartbeat4j.protocol.model.status.StatusProblem.Code;
@@ -23,8 +24,8 @@ import org.junit.jupiter.api.Test;
 
 /** How the status words the unmet conditions and the differences of the data nodes. */
 class ReadinessFaultsTest {
-  private static final String RELOAD =
-      "correct that setting, then on bob, run: pg_ctlcluster 15 main reload";
+  private static final NextStep RELOAD =
+      new NextStep("correct that setting, then on bob, run:", "pg_ctlcluster 15 main reload");
   private static final String INIT = "run ha replica init postgresql::15/main";
 
   private final DatabaseFixture cluster = new DatabaseFixture();
@@ -39,7 +40,7 @@ class ReadinessFaultsTest {
     assertEquals(
         "database " + NAME + ": the server on bob ignores every reload (a.conf line 2)",
         problem.text());
-    assertEquals(RELOAD, problem.nextStep());
+    assertEquals(RELOAD, problem.remedy());
     assertFalse(problem.redacted(it -> it).text().contains("a.conf"));
     assertEquals(
         Optional.of(false),
@@ -58,7 +59,7 @@ class ReadinessFaultsTest {
 
     assertEquals(Code.GROUP_NOT_RUNNING, outage.code());
     assertTrue(outage.text().contains("every commit is on alice and bob"), outage::text);
-    assertEquals("start alice, or " + RELOAD, outage.nextStep());
+    assertEquals(RELOAD.precededBy("start alice, or "), outage.remedy());
   }
 
   @Test

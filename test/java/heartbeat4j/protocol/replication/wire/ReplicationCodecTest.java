@@ -3,6 +3,7 @@ package heartbeat4j.protocol.replication.wire;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.protocol.model.NextStep;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.message.Message;
 import heartbeat4j.protocol.replication.model.Ballot;
@@ -96,7 +97,8 @@ class ReplicationCodecTest {
   @Test
   void reportWithoutChecksOrWithThoseOfALaterReleaseIsRead() {
     List<Message.Text> fields = new ArrayList<>(ReplicationCodec.encode(DATABASE, report("")));
-    fields.removeIf(it -> it.name().matches("r_(unmet.|cause.|remedy.|checksums|faults|settings)"));
+    fields.removeIf(
+        it -> it.name().matches("r_(unmet.|cause.|remedy.|command.|checksums|faults|settings)"));
     assertEquals(ServerReadiness.NONE, readinessIn(fields));
 
     fields.add(new Message.Text("r_unmet0", "LATER"));
@@ -206,7 +208,9 @@ class ReplicationCodecTest {
         .forEach(it -> settings.put(it, it % 2 == 0 ? "" : "work_mem"));
     return new ServerReadiness(
         Stream.generate(
-                () -> new UnmetCondition(kinds[random.nextInt(kinds.length)], text(), text()))
+                () ->
+                    new UnmetCondition(
+                        kinds[random.nextInt(kinds.length)], text(), new NextStep(text(), text())))
             .limit(random.nextInt(3))
             .toList(),
         checksums,

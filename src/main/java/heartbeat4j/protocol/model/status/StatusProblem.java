@@ -32,9 +32,6 @@ public record StatusProblem(
     Optional<String> cause,
     List<ResourceFailure> failures) {
 
-  /** In the remedy of an unmet condition, this precedes a shell command. */
-  public static final String RUN = ", run: ";
-
   public StatusProblem {
     failures = List.copyOf(failures);
   }

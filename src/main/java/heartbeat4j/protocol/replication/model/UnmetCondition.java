@@ -1,16 +1,19 @@
 package heartbeat4j.protocol.replication.model;
 
+import heartbeat4j.protocol.model.NextStep;
 import heartbeat4j.protocol.model.NodeName;
-import heartbeat4j.protocol.model.status.StatusProblem;
 
 /**
  * Something that a takeover or its clients need, and that a data node lacks.
  *
  * @param cause a clause, which can quote a program
- * @param remedy the operator's next step, without a program's output; a shell command is at its
- *     end, after {@link StatusProblem#RUN}
+ * @param remedy the operator's next step, without a program's output; nothing follows its command
  */
-public record UnmetCondition(Kind kind, String cause, String remedy) {
+public record UnmetCondition(Kind kind, String cause, NextStep remedy) {
+  public UnmetCondition(Kind kind, String cause, String advice) {
+    this(kind, cause, new NextStep(advice));
+  }
+
   /** What an unmet condition prevents, from the least to the most. */
   public enum Impact {
     /** The status shows it without a warning. All further ones are warnings. */

@@ -48,9 +48,7 @@ record ReadinessFaults(DatabaseFacts facts) {
     for (NodeName node : nodes) {
       facts.readinessOf(node).unmet().stream()
           .filter(it -> !it.kind().isWarning())
-          .forEach(
-              it ->
-                  notes.add(new DatabaseStatus.Note(it.describe(node), new NextStep(it.remedy()))));
+          .forEach(it -> notes.add(new DatabaseStatus.Note(it.describe(node), it.remedy())));
     }
     return notes;
   }
@@ -68,12 +66,13 @@ record ReadinessFaults(DatabaseFacts facts) {
     List<NodeName> named = facts.namedNodes();
     if (condition.kind() == UnmetCondition.Kind.NOT_SET_UP && !named.isEmpty()) {
       boolean possible = facts.isPrimaryRunning() && facts.silentMembers().isEmpty();
-      return new NextStep(condition.remedy())
+      return condition
+          .remedy()
           .precededBy(possible ? "" : "when all members and the primary run, ")
           .followedBy(" on " + named.getFirst());
     }
     if (condition.kind() != UnmetCondition.Kind.PROGRAM_REPLACED) {
-      return new NextStep(condition.remedy());
+      return condition.remedy();
     }
     if (!facts.readinessOf(node).permitsRestart()) {
       return new NextStep(
@@ -88,7 +87,7 @@ record ReadinessFaults(DatabaseFacts facts) {
     return movable
         ? new NextStep(
             "run", "ha move " + facts.context().group() + " " + named.getLast(), " on " + node)
-        : new NextStep(condition.remedy());
+        : condition.remedy();
   }
 
   private List<Diagnosis> compare(NodeName node, NodeName primary) {

@@ -66,7 +66,7 @@ final class ReplicationFaults {
                 Code.COMMITS_WAITING,
                 "commits on " + node + " wait for a replica",
                 cause.map(it -> it.describe(node)).orElse(facts.detailOf(node)),
-                new NextStep(cause.map(UnmetCondition::remedy).orElse(nextStep))));
+                cause.map(UnmetCondition::remedy).orElse(new NextStep(nextStep))));
       }
     }
   }

@@ -32,7 +32,7 @@ record RestoreFaults(DatabaseFacts facts) {
     String recovery =
         facts.readinessOf(node).unmet().stream()
             .filter(it -> it.kind() == UnmetCondition.Kind.RESTORE_UNFINISHED)
-            .map(it -> it.remedy() + ", and then ")
+            .map(it -> it.remedy().text() + ", and then ")
             .findFirst()
             .orElse("");
     boolean blocked = facts.isPrimaryRunning() && facts.view().settings().suspended();

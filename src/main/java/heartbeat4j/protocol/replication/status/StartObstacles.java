@@ -177,8 +177,7 @@ record StartObstacles(DatabaseFacts facts) {
     Optional<UnmetCondition> unmet = facts.obstacleOf(node);
     if (unmet.isPresent()) {
       return Optional.of(
-          new NodeObstacle(
-              node, "cannot become primary", new NextStep(unmet.get().remedy()), false));
+          new NodeObstacle(node, "cannot become primary", unmet.get().remedy(), false));
     }
     if (hasLostCommits(node)) {
       var remedy = new NextStep("repair the database on " + node);

@@ -2,6 +2,7 @@ package heartbeat4j.protocol.replication.wire;
 
 import static java.util.stream.Collectors.joining;
 
+import heartbeat4j.protocol.model.NextStep;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.message.Message;
 import heartbeat4j.protocol.replication.model.KeptLog;
@@ -214,14 +215,18 @@ public final class ReplicationCodec {
     for (int i = 0; i < readiness.unmet().size(); i++) {
       UnmetCondition condition = readiness.unmet().get(i);
       String cause = Words.escape(condition.cause(), DETAIL_LENGTH_MAX);
-      String remedy = Words.escape(condition.remedy(), DETAIL_LENGTH_MAX);
-      if (length + cause.length() + remedy.length() > UNMET_LENGTH_MAX) {
+      String advice = Words.escape(condition.remedy().advice(), DETAIL_LENGTH_MAX);
+      String command =
+          Words.escape(condition.remedy().command(), DETAIL_LENGTH_MAX - advice.length());
+      int added = cause.length() + advice.length() + command.length();
+      if (length + added > UNMET_LENGTH_MAX) {
         break;
       }
-      length += cause.length() + remedy.length();
+      length += added;
       fields.add("unmet" + i, condition.kind().name());
       fields.add("cause" + i, cause);
-      fields.add("remedy" + i, remedy);
+      fields.add("remedy" + i, advice);
+      fields.add("command" + i, command);
     }
     fields.add("settings", formatSettings(readiness.settings(), UNMET_LENGTH_MAX - length));
     fields.add(
@@ -296,7 +301,8 @@ public final class ReplicationCodec {
       UnmetCondition.Kind kind =
           constantNamed(UnmetCondition.Kind.values(), fields.text("unmet" + i))
               .orElse(UnmetCondition.Kind.OTHER);
-      unmet.add(new UnmetCondition(kind, fields.text("cause" + i), fields.text("remedy" + i)));
+      var remedy = new NextStep(fields.text("remedy" + i), fields.text("command" + i));
+      unmet.add(new UnmetCondition(kind, fields.text("cause" + i), remedy));
     }
     SortedMap<ServerReadiness.Aspect, Long> checksums = new TreeMap<>();
     Words words = fields.words("checksums");
