@@ -5,7 +5,7 @@ import heartbeat4j.protocol.model.resource.Resource;
 /** Builds HTML from constant markup and escaped values. */
 final class Html {
   /** A longer value is truncated, which bounds the size of the page. */
-  static final int VALUE_CHARS_MAX = 200;
+  static final int VALUE_CHARS_MAX = 1000;
 
   private final StringBuilder out = new StringBuilder();
 
