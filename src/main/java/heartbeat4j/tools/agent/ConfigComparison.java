@@ -115,10 +115,19 @@ record ConfigComparison(
   private boolean isChanged(
       Group before, Resource resource, Monitor rule, Optional<ApplicationCheck> check) {
     Configuration old = loaded.orElseThrow();
-    return !ruleOf(old, before, resource).equals(Optional.of(rule))
+    return ruleOf(old, before, resource).filter(it -> isAtLeastAsPatient(rule, it)).isEmpty()
         || !old.health().applicationCheckOf(before.name(), resource).equals(check)
         || (check.orElse(null) instanceof ApplicationCheck.Command command
             && hasOtherInput(command.line()));
+  }
+
+  /** Such a rule stops no service that the former one keeps, so it needs no trial. */
+  private static boolean isAtLeastAsPatient(Monitor rule, Monitor former) {
+    return rule.interval().compareTo(former.interval()) >= 0
+        && rule.timeout().compareTo(former.timeout()) >= 0
+        && rule.grace().compareTo(former.grace()) >= 0
+        && rule.fall() >= former.fall()
+        && rule.restarts() >= former.restarts();
   }
 
   /**
