@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code ha apply} runs new checks on alice, which has the group, and inspects new resources. */
 class ChangeTrialTest {
@@ -134,7 +135,36 @@ class ChangeTrialTest {
 
     apply(bob);
 
-    assertPrinted("was not tried, because alice has a version before 4.4.0");
+    assertPrinted("alice has a version before 4.4.0, so the change is not tried there");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"history", "compare", "service"})
+  void guardThatCannotRunFailsTheCommandEvenIfForced(String request) {
+    bob.failingRequest = request;
+    alice.replace("haresources", " web", " web worker");
+
+    String failure = failureOf(alice, Mode.FORCE);
+
+    assertTrue(failure.contains("bob: unknown request"), failure);
+    assertEquals(List.of(), cluster.events);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"grace=10m", "timeout=20s", "interval=9s", "fall=5", "restart=4"})
+  void failingMonitorCanBeMadeMorePatientButNotStricter(String option) {
+    for (Host host : List.of(alice, bob)) {
+      host.append("ha.cf", FAILING);
+      host.tryReload();
+    }
+    reportResult(false, 0);
+
+    alice.replace("ha.cf", "monitor web", "monitor web " + option);
+    apply(alice);
+
+    assertTrue(bob.loaded.get("ha.cf").contains(option));
+    alice.replace("ha.cf", " " + option, "");
+    assertTrue(failureOf(alice).contains("fails there"));
   }
 
   @Test

@@ -154,11 +154,12 @@ class ClusterCreationTest {
 
   @Test
   void nodeWithoutTheInspectionServiceIsAWarning() {
-    bob.inspection.offered = false;
+    bob.runsVersion42 = true;
 
     cluster.run("alice", init(false, "web"));
 
-    assertContains(cluster.output.toString(), "warning: bob was not inspected");
+    assertContains(
+        cluster.output.toString(), "bob has a version before 4.3.0, so it was not inspected");
     assertEquals(List.of(alice, bob), cluster.running());
   }
 

@@ -10,6 +10,7 @@ import heartbeat4j.daemon.config.LoadedChangeReader;
 import heartbeat4j.daemon.config.LoadedFiles;
 import heartbeat4j.daemon.control.ControlResult;
 import heartbeat4j.daemon.control.RuntimePaths;
+import heartbeat4j.daemon.control.Version;
 import heartbeat4j.protocol.model.status.GroupStatus;
 import heartbeat4j.protocol.model.step.LoadedChange;
 import heartbeat4j.tools.agent.DaemonView;
@@ -66,6 +67,9 @@ final class InProcessCluster {
   private static final Set<String> ADDED_AFTER_42 =
       Set.of(
           "compare",
+          "service",
+          "ownerOf",
+          "startObstacles",
           "runsInstalledVersion",
           "directives",
           "tryReload",
@@ -168,10 +172,12 @@ final class InProcessCluster {
                         0, it.equals(List.of("status")) ? ("status of " + node) : ""));
     return new Session(
         node,
+        host(node).runsVersion42 ? "4.2.0 (heartbeat4j)" : Version.text(),
         call -> {
           String method =
               JsonParser.parseString(call).getAsJsonObject().get("method").getAsString();
-          if (host(node).runsVersion42 && ADDED_AFTER_42.contains(method)) {
+          if (method.equals(host(node).failingRequest)
+              || (host(node).runsVersion42 && ADDED_AFTER_42.contains(method))) {
             return services.answer(call.replace(method, "unknown"));
           }
           boolean changes = CHANGES.contains(method);
@@ -240,6 +246,7 @@ final class InProcessCluster {
     boolean ignoresReloads;
     boolean off;
     boolean runsVersion42;
+    String failingRequest = "";
     boolean reportsOutdated;
     boolean awaitsRestart;
 

@@ -1,7 +1,6 @@
 package heartbeat4j.tools.cluster;
 
 import heartbeat4j.tools.agent.HostInspection;
-import heartbeat4j.tools.remote.NodeException;
 import heartbeat4j.tools.remote.Reachability;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -16,34 +15,23 @@ final class MockInspection implements HostInspection {
   final List<String> obstacles = new ArrayList<>();
   Optional<String> addressOwner = Optional.empty();
 
-  /** False for a node with version 4.2.0. */
-  boolean offered = true;
-
   @Override
   public Service service(String resource) {
-    return answer(
-        services.getOrDefault(resource, new Service(true, false, false, "", Optional.empty())));
+    return services.getOrDefault(resource, new Service(true, false, false, "", Optional.empty()));
   }
 
   @Override
   public Optional<String> ownerOf(String address) {
-    return answer(addressOwner);
+    return addressOwner;
   }
 
   @Override
   public List<String> startObstacles() {
-    return answer(obstacles);
+    return obstacles;
   }
 
   @Override
   public Reachability reach(String host) {
-    return answer(hosts.getOrDefault(host, Reachability.SILENT));
-  }
-
-  private <T> T answer(T value) {
-    if (!offered) {
-      throw new NodeException("unknown request");
-    }
-    return value;
+    return hosts.getOrDefault(host, Reachability.SILENT);
   }
 }

@@ -8,6 +8,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** How a session copes with a noisy, truncated or silent connection. */
 class ProcessTransportTest {
@@ -25,6 +27,21 @@ class ProcessTransportTest {
       assertEquals(
           NodeException.Kind.UNREACHABLE,
           assertThrows(NodeException.class, () -> commands.run(List.of())).kind());
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "4.2.0,true",
+    "4.3.1,true",
+    "4.4.0,false",
+    "4.10.0,false",
+    "5.0.0,false",
+    "development,false"
+  })
+  void greetingTellsWhetherTheNodeIsOlder(String version, boolean older) {
+    try (Session session = open("echo 'ha serve 1: " + version + " (heartbeat4j)'; read call")) {
+      assertEquals(older, session.isBefore("4.4.0"));
     }
   }
 

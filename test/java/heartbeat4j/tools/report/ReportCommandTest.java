@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.daemon.control.Version;
 import heartbeat4j.tools.common.ExitCode;
 import heartbeat4j.tools.remote.Connector;
 import heartbeat4j.tools.remote.HaCommands;
@@ -54,7 +55,10 @@ class ReportCommandTest {
           Services services =
               new Services().with(NodeReports.class, reports(Duration.ofMinutes(5)));
           return new Session(
-              node, call -> services.answer(failIfLost(node, call)), services::close);
+              node,
+              Version.text(),
+              call -> services.answer(failIfLost(node, call)),
+              services::close);
         }
       };
 
@@ -101,11 +105,11 @@ class ReportCommandTest {
     write(
         "ha.d/ha.cf",
         """
-                node alice
-                logfile ROOT/own/log
-                stonith external/ipmi ROOT/ipmi
-                fence_agent bob fence_x password=Zq7a password_script=ROOT/print
-                """);
+        node alice
+        logfile ROOT/own/log
+        stonith external/ipmi ROOT/ipmi
+        fence_agent bob fence_x password=Zq7a password_script=ROOT/print
+        """);
     write("ha.d/haresources", "alice Db::Zq7b director::web.cf floatip::ROOT/shop\n");
     Files.writeString(
         root.resolve("ha.d/authkeys"), "auth 1\n1 sha1 Zq7c\n", StandardCharsets.UTF_16);

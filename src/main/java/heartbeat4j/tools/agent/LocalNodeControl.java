@@ -88,10 +88,12 @@ public record LocalNodeControl(RuntimePaths paths) implements NodeControl {
 
   @Override
   public Optional<String> removalObstacle() {
-    return send(new ControlRequest.RemovalCheck())
-            instanceof ControlResult.Refused(String reason, _)
-        ? Optional.of(reason)
-        : Optional.empty();
+    return switch (send(new ControlRequest.RemovalCheck())) {
+      case ControlResult.Refused(String reason, _) -> Optional.of(reason);
+      case ControlResult.Answered _, ControlResult.NotRunning _ -> Optional.empty();
+      case ControlResult.Unanswered failure ->
+          throw new NodeException(RequestFailure.of(failure).reason());
+    };
   }
 
   private ControlResult send(ControlRequest request) {

@@ -9,7 +9,6 @@ import heartbeat4j.tools.agent.DaemonView;
 import heartbeat4j.tools.agent.HostInspection;
 import heartbeat4j.tools.agent.NodeChecks;
 import heartbeat4j.tools.agent.NodeChecks.Evidence;
-import heartbeat4j.tools.remote.NodeException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -36,25 +35,15 @@ final class ChangeTrial {
   List<String> run() {
     List<String> edited = nodes.stream().flatMap(it -> it.changedFiles().stream()).toList();
     for (ClusterNode node : nodes) {
-      if (node.daemon.isPresent()) {
-        compare(node, edited).ifPresent(it -> changes.put(node, it));
+      if (node.daemon.isPresent()
+          && !coordinator.excuses(node, "4.4.0", "the change is not tried there")) {
+        changes.put(node, node.checks.compare(node.wanted, edited));
       }
     }
     addedResources().forEach(this::inspect);
     touchedMonitors().forEach(this::tryOnOwner);
     changes.forEach((node, all) -> all.tracked().forEach(it -> tryIfGroupRuns(node, it)));
     return risks;
-  }
-
-  private static Optional<NodeChecks.Changes> compare(ClusterNode node, List<String> edited) {
-    try {
-      return Optional.of(node.checks.compare(node.wanted, edited));
-    } catch (NodeException e) {
-      if (e.kind() != NodeException.Kind.REFUSED) {
-        throw e;
-      }
-      return Optional.empty();
-    }
   }
 
   /** A resource that only an outdated node lacks is already managed by the cluster. */
@@ -109,8 +98,7 @@ final class ChangeTrial {
     StartCheck check = new StartCheck(coordinator);
     for (ClusterNode node : nodes) {
       if (added.owners().contains(node.name)) {
-        check.checkServices(
-            node.name, node.inspection, owners.contains(node.name), List.of(added.resource()));
+        check.checkServices(node, owners.contains(node.name), List.of(added.resource()));
       }
     }
     risks.addAll(check.errors);
@@ -174,11 +162,8 @@ final class ChangeTrial {
           ("warning: %s was not tried, because its group is stopped, in maintenance or on a"
                   + " node that is off")
               .formatted(subject));
-    } else if (!changes.containsKey(owner.get())) {
-      coordinator.print(
-          "warning: %s was not tried, because %s has a version before 4.4.0"
-              .formatted(subject, owner.get().name));
-    } else if (changes.get(owner.get()).monitored().contains(monitor)) {
+    } else if (changes.containsKey(owner.get())
+        && changes.get(owner.get()).monitored().contains(monitor)) {
       runMonitor(owner.get(), monitor)
           .ifPresent(it -> report(owner.get(), subject, it, monitor.evidence() == Evidence.FULL));
     }

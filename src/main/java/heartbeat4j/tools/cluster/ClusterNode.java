@@ -45,7 +45,7 @@ final class ClusterNode {
   final NodeReplication replication;
   final NodePostgresql postgresql;
   final NodeSettings settings;
-  private final HaCommands commands;
+  private final Session session;
 
   /** The files before the present step, to which a rollback returns. */
   final Map<String, NodeFile> present = new TreeMap<>();
@@ -76,6 +76,7 @@ final class ClusterNode {
   List<String> warnings = List.of();
 
   ClusterNode(Session session) {
+    this.session = session;
     name = session.node();
     files = session.service(NodeFiles.class);
     control = session.service(NodeControl.class);
@@ -85,7 +86,6 @@ final class ClusterNode {
     replication = session.service(NodeReplication.class);
     postgresql = session.service(NodePostgresql.class);
     settings = session.service(NodeSettings.class);
-    commands = session.service(HaCommands.class);
     network = control.network();
     if (!network.name().equals(name)) {
       throw failure(
@@ -94,18 +94,16 @@ final class ClusterNode {
     }
   }
 
+  boolean isBefore(String release) {
+    return session.isBefore(release);
+  }
+
   /** Call after {@link #daemon} is set. */
   void readHistory() {
-    FileHistory history;
-    try {
-      history = files.history();
-    } catch (NodeException e) {
-      if (e.kind() == NodeException.Kind.REFUSED) {
-        // Version 4.2.0 does not know the request.
-        return;
-      }
-      throw e;
+    if (isBefore("4.3.0")) {
+      return;
     }
+    FileHistory history = files.history();
     keepsHistory = true;
     applied = history.applied();
     loaded = daemon.isPresent() ? history.loaded() : Map.of();
@@ -208,7 +206,7 @@ final class ClusterNode {
   }
 
   HaCommands.Output ha(String... arguments) {
-    return commands.run(List.of(arguments));
+    return session.service(HaCommands.class).run(List.of(arguments));
   }
 
   NodeException failure(String cause) {

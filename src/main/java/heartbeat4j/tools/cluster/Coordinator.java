@@ -10,9 +10,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** The context of one cluster-wide command: its sessions and locks, and the operator's terminal. */
 final class Coordinator implements AutoCloseable {
@@ -26,6 +28,7 @@ final class Coordinator implements AutoCloseable {
   private final Runnable confirmation;
   private final Runnable pause;
   private final List<Session> sessions = new ArrayList<>();
+  private final Set<String> excuses = new HashSet<>();
   private final Map<String, ClusterNode> nodes = new HashMap<>();
 
   /** The node whose files the others get; {@code ha apply} may choose another than this one. */
@@ -87,6 +90,16 @@ final class Coordinator implements AutoCloseable {
           sessions.add(session);
           return new ClusterNode(session);
         });
+  }
+
+  /** Whether the node is too old for a guard. If so, warns once of this consequence. */
+  boolean excuses(ClusterNode node, String since, String consequence) {
+    String notice =
+        "warning: %s has a version before %s, so %s".formatted(node.name, since, consequence);
+    if (node.isBefore(since) && excuses.add(notice)) {
+      print(notice);
+    }
+    return node.isBefore(since);
   }
 
   /** The members in this node's ha.cf. */

@@ -116,13 +116,7 @@ final class MonitorWait {
 
   /** A version before 4.4.0 cannot run it, which leaves the daemon's check after the reload. */
   private static boolean passesNow(ClusterNode owner, NodeChecks.Monitored monitor) {
-    try {
-      return owner.checks.tryMonitor(owner.wanted, monitor.group(), monitor.resource()).passed();
-    } catch (NodeException e) {
-      if (e.kind() != NodeException.Kind.REFUSED) {
-        throw e;
-      }
-      return true;
-    }
+    return owner.isBefore("4.4.0")
+        || owner.checks.tryMonitor(owner.wanted, monitor.group(), monitor.resource()).passed();
   }
 }

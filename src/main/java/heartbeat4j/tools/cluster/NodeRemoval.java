@@ -267,7 +267,11 @@ record NodeRemoval(Coordinator coordinator, String name, boolean force) {
    * nodes can agree on the new list only if they all exchange heartbeats.
    */
   List<String> findContactRisks(List<ClusterNode> nodes, Optional<ClusterNode> departing) {
-    Optional<String> obstacle = departing.flatMap(NodeRemoval::removalObstacle);
+    Optional<String> obstacle =
+        departing
+            .filter(it -> it.daemon.isPresent())
+            .filter(it -> !coordinator.excuses(it, "4.3.0", "the effect of its stop is unknown"))
+            .flatMap(it -> it.control.removalObstacle());
     if (obstacle.isPresent()) {
       return List.of("if %s stopped, %s".formatted(name, obstacle.get()));
     }
@@ -285,18 +289,6 @@ record NodeRemoval(Coordinator coordinator, String name, boolean force) {
       }
     }
     return risks;
-  }
-
-  private static Optional<String> removalObstacle(ClusterNode departing) {
-    try {
-      return departing.daemon.flatMap(_ -> departing.control.removalObstacle());
-    } catch (NodeException e) {
-      if (e.kind() != NodeException.Kind.REFUSED) {
-        throw e;
-      }
-      // Version 4.2.0 does not know the request.
-      return Optional.empty();
-    }
   }
 
   private boolean canRunGroups(ClusterNode departing) {

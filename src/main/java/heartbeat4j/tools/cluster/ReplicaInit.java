@@ -6,7 +6,6 @@ import heartbeat4j.linux.database.PostgresqlSetup;
 import heartbeat4j.tools.agent.DaemonView;
 import heartbeat4j.tools.agent.NodeFile;
 import heartbeat4j.tools.agent.NodeReplication;
-import heartbeat4j.tools.remote.NodeException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -75,16 +74,10 @@ record ReplicaInit(
   }
 
   private static void requireThisRelease(ClusterNode node) {
-    boolean restarted;
-    try {
-      restarted = node.control.runsInstalledVersion();
-    } catch (NodeException e) {
-      if (e.kind() != NodeException.Kind.REFUSED) {
-        throw e;
-      }
+    if (node.isBefore("4.4.0")) {
       throw refusal(node.name + ": it has a version before 4.4.0; upgrade heartbeat4j there");
     }
-    if (!restarted) {
+    if (!node.control.runsInstalledVersion()) {
       throw refusal(
           node.name + ": its daemon is not of the installed version; run ha restart there");
     }

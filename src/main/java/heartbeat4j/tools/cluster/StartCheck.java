@@ -11,13 +11,10 @@ import heartbeat4j.tools.agent.HostInspection;
 import heartbeat4j.tools.agent.NodeNetwork;
 import heartbeat4j.tools.remote.NodeException;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Collects what is in the way on the hosts that a command is about to start, with the remedies. */
@@ -35,9 +32,6 @@ final class StartCheck {
 
   private final Coordinator coordinator;
 
-  /** The nodes that have refused an inspection, as those with version 4.2.0 do. */
-  private final Set<String> uninspected = new HashSet<>();
-
   /** Cleared by {@link #checkLabelSupport} for the first node that does not know group_name. */
   private boolean acceptLabels = true;
 
@@ -46,14 +40,9 @@ final class StartCheck {
   }
 
   void checkLabelSupport(ClusterNode node) {
-    try {
-      acceptLabels &= node.control.directives().contains(Directive.GROUP_NAME.keyword());
-    } catch (NodeException e) {
-      if (e.kind() != NodeException.Kind.REFUSED) {
-        throw e;
-      }
-      acceptLabels = false;
-    }
+    acceptLabels &=
+        !node.isBefore("4.4.0")
+            && node.control.directives().contains(Directive.GROUP_NAME.keyword());
   }
 
   boolean acceptLabels() {
@@ -61,8 +50,9 @@ final class StartCheck {
   }
 
   void checkDaemon(ClusterNode node) {
-    inspect(node.name, node.inspection::startObstacles)
-        .ifPresent(all -> all.forEach(it -> errors.add(node.name + ": " + it)));
+    if (!isExcused(node)) {
+      node.inspection.startObstacles().forEach(it -> errors.add(node.name + ": " + it));
+    }
   }
 
   /**
@@ -101,7 +91,13 @@ final class StartCheck {
   }
 
   void checkServices(ClusterNode node, List<String> resources) {
-    checkServices(node.name, node.inspection, mayOwnGroup(node), resources);
+    checkServices(node, mayOwnGroup(node), resources);
+  }
+
+  void checkServices(ClusterNode node, boolean mayOwn, List<String> resources) {
+    if (resources.stream().anyMatch(StartCheck::isServiceOrStorage) && !isExcused(node)) {
+      checkServices(node.name, node.inspection, mayOwn, resources);
+    }
   }
 
   /** Checks the services and disks among these resources, on a node that may run them. */
@@ -109,8 +105,7 @@ final class StartCheck {
       String node, HostInspection inspection, boolean mayOwn, List<String> resources) {
     for (String resource : resources) {
       if (isServiceOrStorage(resource)) {
-        inspect(node, () -> inspection.service(resource))
-            .ifPresent(it -> evaluate(node, resource, it, mayOwn));
+        evaluate(node, resource, inspection.service(resource), mayOwn);
       }
     }
   }
@@ -166,9 +161,9 @@ final class StartCheck {
       String risk =
           "%s: another host (MAC address %s) already uses %s; choose another --vip, or"
               + " remove the address from that host";
-      inspect(node.name, () -> node.inspection.ownerOf(resource.get()))
-          .flatMap(it -> it)
-          .ifPresent(mac -> risks.add(risk.formatted(node.name, mac, vip)));
+      Optional<String> owner =
+          isExcused(node) ? Optional.empty() : node.inspection.ownerOf(resource.get());
+      owner.ifPresent(mac -> risks.add(risk.formatted(node.name, mac, vip)));
     }
   }
 
@@ -188,20 +183,9 @@ final class StartCheck {
                     .formatted(address.ip(), address.prefix(), address.device()));
   }
 
-  private <T> Optional<T> inspect(String node, Supplier<T> call) {
-    try {
-      return uninspected.contains(node) ? Optional.empty() : Optional.of(call.get());
-    } catch (NodeException e) {
-      if (e.kind() != NodeException.Kind.REFUSED) {
-        throw e;
-      }
-      uninspected.add(node);
-      coordinator.print(e.getMessage());
-      coordinator.print(
-          "warning: %s was not inspected; make sure that the services are stopped there"
-              .formatted(node));
-      return Optional.empty();
-    }
+  private boolean isExcused(ClusterNode node) {
+    return coordinator.excuses(
+        node, "4.3.0", "it was not inspected; make sure that the services are stopped there");
   }
 
   /** Reports all findings at once. */

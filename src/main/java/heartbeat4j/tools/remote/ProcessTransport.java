@@ -55,19 +55,19 @@ final class ProcessTransport {
       throw new NodeException(
           "%s: cannot run %s on this host; install it".formatted(node, command.getFirst()));
     }
-    transport.awaitGreeting(diagnosis);
-    return new Session(node, transport::exchange, transport::close);
+    String version = transport.awaitGreeting(diagnosis);
+    return new Session(node, version, transport::exchange, transport::close);
   }
 
-  /** Skips the output of login scripts. */
-  private void awaitGreeting(Function<FailedLogin, NodeException> diagnosis) {
+  /** Skips the output of login scripts, and returns the version. */
+  private String awaitGreeting(Function<FailedLogin, NodeException> diagnosis) {
     Queue<String> output = new ArrayDeque<>();
     for (Optional<String> line = channel.receiveWithin(LOGIN_MAX);
         line.isPresent();
         line = channel.receiveWithin(LOGIN_MAX)) {
       if (line.get().startsWith(GREETING)) {
         channel.startKeepalive();
-        return;
+        return line.get().substring(GREETING.length());
       }
       keep(line.get(), output);
     }

@@ -2,6 +2,8 @@ package heartbeat4j.tools.remote;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParseException;
+import heartbeat4j.daemon.control.Version;
+import java.lang.module.ModuleDescriptor;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.Arrays;
@@ -13,6 +15,7 @@ import java.util.stream.Stream;
 /** A connection to the {@link Services} of one node, for one thread at a time. */
 public final class Session implements AutoCloseable {
   private final String node;
+  private final String version;
   private final UnaryOperator<String> exchange;
   private final Runnable disconnect;
   private Interceptor interceptor = (_, _, call) -> call.get();
@@ -25,21 +28,31 @@ public final class Session implements AutoCloseable {
   /**
    * Creates a session on an open connection.
    *
+   * @param version as in the node's greeting
    * @param exchange sends an encoded call and returns the encoded reply
    */
-  public Session(String node, UnaryOperator<String> exchange, Runnable disconnect) {
+  public Session(String node, String version, UnaryOperator<String> exchange, Runnable disconnect) {
     this.node = node;
+    this.version = version;
     this.exchange = exchange;
     this.disconnect = disconnect;
   }
 
   /** A session with services of this process. */
   public static Session inProcess(String node, Services services) {
-    return new Session(node, services::answer, services::close);
+    return new Session(node, Version.text(), services::answer, services::close);
   }
 
   public String node() {
     return node;
+  }
+
+  /** Only this excuses a node from a request; a failed call says nothing about its version. */
+  public boolean isBefore(String release) {
+    String number = version.split("[^0-9.]", 2)[0];
+    return !number.isEmpty()
+        && ModuleDescriptor.Version.parse(number).compareTo(ModuleDescriptor.Version.parse(release))
+            < 0;
   }
 
   public void setInterceptor(Interceptor replacement) {
