@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.daemon.LinkDevices;
+import heartbeat4j.linux.netlink.NetlinkAnswer;
 import heartbeat4j.linux.process.ScriptRunnerTest;
 import heartbeat4j.linux.threads.ThreadShortage;
 import java.io.IOException;
@@ -381,6 +382,33 @@ class LinkSetTest {
     try (LinkSet links = links(UNBOUND, new Medium.Ucast("lo", PEER, freePort()))) {
       assertFalse(links.send(new byte[Datagram.BYTES_MAX + 1]));
       assertFalse(links.send(new byte[0]));
+    }
+  }
+
+  @Test
+  void workingLinkIsNotReportedBecauseOtherInterfacesComeAndGo() throws Exception {
+    BlockingQueue<Integer> lookups = new LinkedBlockingQueue<>();
+    AtomicInteger count = new AtomicInteger();
+    Devices devices =
+        new UnboundDevices() {
+          @Override
+          public Optional<Device> findByName(String name) throws IOException {
+            if (count.incrementAndGet() == 1) {
+              return super.findByName(name);
+            }
+            lookups.add(count.get());
+            return new NetlinkAnswer.Refused<Optional<Device>>(NetlinkAnswer.EINTR, "interrupted")
+                .orThrow();
+          }
+        };
+    try (LinkSet links = links(devices, new Medium.Ucast("lo", PEER, freePort()))) {
+      links.start();
+      assertEquals(List.of(2, 3), List.of(await(lookups), await(lookups)));
+
+      links.send(new byte[] {1});
+
+      assertArrayEquals(new byte[] {1}, await(recorder.packets).bytes());
+      assertEquals(List.of("opened ucast lo " + PEER), List.copyOf(recorder.states));
     }
   }
 

@@ -2,6 +2,7 @@ package heartbeat4j.linux.link;
 
 import heartbeat4j.linux.threads.Threads;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -219,6 +220,9 @@ public final class Link {
       backOff.reset();
       failure = view.partialFailure();
     } catch (IOException | RuntimeException e) {
+      if (e instanceof InterruptedIOException && sockets != null && sockets.areOpen()) {
+        return Optional.empty(); // Other interfaces came and went during the lookup.
+      }
       // Open sockets stay in use if only the inspection has failed, as it does while the
       // host is short of descriptors.
       if (e instanceof LinkException || sockets == null || !sockets.areOpen()) {

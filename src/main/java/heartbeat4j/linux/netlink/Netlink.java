@@ -260,7 +260,7 @@ public final class Netlink implements AutoCloseable {
         return read.answer();
       }
     }
-    return new NetlinkAnswer.Refused<>(0, "every netlink dump was interrupted by a change");
+    return new NetlinkAnswer.Refused<>(NetlinkAnswer.EINTR, "every netlink dump was interrupted");
   }
 
   /**

@@ -1,10 +1,13 @@
 package heartbeat4j.linux.netlink;
 
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.util.function.Function;
 
 /** The result of a netlink query. */
 public sealed interface NetlinkAnswer<T> {
+  int EINTR = 4;
+
   /** The query succeeded. */
   record Success<T>(T value) implements NetlinkAnswer<T> {}
 
@@ -28,7 +31,8 @@ public sealed interface NetlinkAnswer<T> {
   default T orThrow() throws IOException {
     return switch (this) {
       case Success<T>(T value) -> value;
-      case Refused<T>(int _, String reason) -> throw new IOException(reason);
+      case Refused<T>(int errno, String reason) ->
+          throw errno == EINTR ? new InterruptedIOException(reason) : new IOException(reason);
     };
   }
 }
