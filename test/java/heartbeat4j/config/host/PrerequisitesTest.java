@@ -41,14 +41,14 @@ class PrerequisitesTest {
       delimiter = '|',
       textBlock =
           """
-            nginx            | there is no executable script "nginx"
-            apache           | apache needs the OCF agent
-            OCF::mysql::main | there is no such agent
-            OCF::pgsql::main | create /etc/ha.d/conf/OCF/pgsql/main
-            OCF::store::main | run: chmod +x /usr/lib/ocf/resource.d/heartbeat/store
-            Xinetd::ftp      | /usr/lib/ocf/resource.d/heartbeat/Xinetd is not executable
-            redis.service    | there is no systemd unit "redis.service"
-            """)
+          nginx            | there is no executable script "nginx"
+          apache           | apache needs the OCF agent
+          OCF::mysql::main | there is no such agent
+          OCF::pgsql::main | create /etc/ha.d/conf/OCF/pgsql/main
+          OCF::store::main | run: chmod +x /usr/lib/ocf/resource.d/heartbeat/store
+          Xinetd::ftp      | /usr/lib/ocf/resource.d/heartbeat/Xinetd is not executable
+          redis.service    | there is no systemd unit "redis.service"
+          """)
   void missingFileIsReportedWithTheTextOfHaCheck(String resource, String expected) {
     host.scripts.add("OCF");
     host.files.put("/usr/lib/ocf/resource.d/heartbeat/pgsql", FileKind.EXECUTABLE);
@@ -63,6 +63,36 @@ class PrerequisitesTest {
     assertEquals(
         List.of("haresources:1: warning: " + findings.getFirst()),
         TestConfig.warnings(check(line)));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          /etc/ha.d/resource.d/Filesystem /dev/sdb1 /srv start | Filesystem
+          "${HA_RESOURCEDIR}"/portblock tcp 80 block start     | portblock
+          $(dirname "$0")/LVM data start                       | LVM
+          . /usr/share/heartbeat/ha_config                     | ha_config
+          hb_setweight primary 10                              | hb_setweight
+          . /etc/ha.d/resource.d//hto-mapfuncs                 |
+          /usr/lib/ocf/resource.d/heartbeat/Filesystem start   |
+          /etc/ha.d/resource.d/apache2 start                   |
+          /etc/ha.d/resource.d/Raid1 start                     |
+          true # unlike /etc/ha.d/resource.d/LVM               |
+          """)
+  void scriptThatUsesAMissingFileOfHeartbeatIsNamed(String code, String missing) {
+    String script = host.resourceScriptPath("httpd").orElseThrow();
+    host.fileContents.put(script, "#!/bin/sh\n" + code + "\n");
+    host.scripts.add("Raid1");
+
+    List<String> warnings = TestConfig.warnings(check("secondary httpd"));
+
+    assertEquals(missing == null ? 0 : 1, warnings.size(), warnings::toString);
+    assertTrue(
+        warnings.stream()
+            .allMatch(it -> it.contains(script) && it.contains("Heartbeat's " + missing)),
+        warnings::toString);
   }
 
   @ParameterizedTest

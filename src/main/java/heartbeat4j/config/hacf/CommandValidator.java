@@ -1,5 +1,6 @@
 package heartbeat4j.config.hacf;
 
+import heartbeat4j.config.host.HeartbeatFiles;
 import heartbeat4j.config.host.SafeProgram;
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.HostFacts;
@@ -174,6 +175,7 @@ final class CommandValidator {
     SafeProgram.Verdict verdict = SafeProgram.check(host, user, path, executed);
     verdict.errors().forEach(error -> options.error("%s", error));
     verdict.warnings().forEach(warning -> options.warn("%s", warning));
+    HeartbeatFiles.findMissing(host, path).forEach(warning -> options.warn("%s", warning));
     return verdict.errors().isEmpty();
   }
 }

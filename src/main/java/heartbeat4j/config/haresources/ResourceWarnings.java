@@ -4,6 +4,7 @@ import heartbeat4j.config.diagnostics.Problems.Place;
 import heartbeat4j.config.hacf.ConfigDraft;
 import heartbeat4j.config.host.AgentChecks;
 import heartbeat4j.config.host.BootServices;
+import heartbeat4j.config.host.HeartbeatFiles;
 import heartbeat4j.config.host.Prerequisites;
 import heartbeat4j.config.host.SafeFiles;
 import heartbeat4j.config.host.SystemdUnits;
@@ -115,6 +116,7 @@ final class ResourceWarnings {
       }
     } else if (checked.add(script)) {
       SafeFiles.warnIfUnsafe(host, place, path.get(), true);
+      HeartbeatFiles.findMissing(host, path.get()).forEach(finding -> place.warn("%s", finding));
       bootServices.bootStartWarning(script).ifPresent(finding -> place.warn("%s", finding));
       AddressArgument.of(resource).ifPresent(_ -> checkLeaseSupport(place, script, path.get()));
     }

@@ -21,7 +21,6 @@ import java.net.Inet4Address;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.AccessMode;
 import java.nio.file.Files;
@@ -87,7 +86,8 @@ public final class LocalHostFacts implements HostFacts {
   }
 
   private String localNodeName() {
-    return HostFacts.nodeName(HostName.read(), readFileIfReadable(directory.resolve("nodeinfo")));
+    return HostFacts.nodeName(
+        HostName.read(), ConfigReader.readText(directory.resolve("nodeinfo")));
   }
 
   @Override
@@ -240,7 +240,7 @@ public final class LocalHostFacts implements HostFacts {
     try {
       long device = ((Number) Files.getAttribute(path, "unix:rdev")).longValue();
       String major = "" + (device >>> 8 & 0xfff);
-      return readFileIfReadable(Path.of("/proc/tty/drivers"))
+      return ConfigReader.readText(Path.of("/proc/tty/drivers"))
           .orElse("")
           .lines()
           .map(line -> line.strip().split("\\s+"))
@@ -305,7 +305,7 @@ public final class LocalHostFacts implements HostFacts {
 
   /** The lines of /etc/services that contain the text, split into name, port/udp and aliases. */
   private static Stream<String[]> udpServiceEntries(String text) {
-    return readFileIfReadable(Path.of("/etc/services"))
+    return ConfigReader.readText(Path.of("/etc/services"))
         .orElse("")
         .lines()
         .filter(line -> line.contains(text))
@@ -387,14 +387,6 @@ public final class LocalHostFacts implements HostFacts {
 
   @Override
   public Optional<String> readText(String path) {
-    return readFileIfReadable(staged.apply(ByteText.toPath(path)));
-  }
-
-  private static Optional<String> readFileIfReadable(Path path) {
-    try {
-      return Optional.of(Files.readString(path, StandardCharsets.ISO_8859_1));
-    } catch (IOException _) {
-      return Optional.empty();
-    }
+    return ConfigReader.readText(staged.apply(ByteText.toPath(path)));
   }
 }
