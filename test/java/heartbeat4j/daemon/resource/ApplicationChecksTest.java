@@ -2,6 +2,7 @@ package heartbeat4j.daemon.resource;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import heartbeat4j.config.model.ApplicationCheck;
 import heartbeat4j.linux.process.ScriptRunner;
@@ -17,11 +18,14 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -97,6 +101,39 @@ class ApplicationChecksTest {
       result = run(url, LONG);
       checks.abort(JOB);
       assertEquals("UNKNOWN aborted", result.join());
+    }
+  }
+
+  @Test
+  void serverThatAttendsToItsClientsIsFullAndOneThatLeavesThemUnreadHangs() throws IOException {
+    assumeTrue(Files.exists(Path.of("/usr/bin/ss")) || Files.exists(Path.of("/bin/ss")), "ss");
+    List<Socket> clients = new ArrayList<>();
+    List<Socket> accepted = new ArrayList<>();
+    try (ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+      for (int i = 0; i < 6; i++) {
+        clients.add(new Socket(server.getInetAddress(), server.getLocalPort()));
+        accepted.add(server.accept());
+      }
+      String port = ":" + server.getLocalPort();
+      var url = new ApplicationCheck.Url(URI.create("http://localhost" + port));
+
+      assertEquals(
+          "UNKNOWN the server is full; raise its connection limit", run(url, SHORT).join());
+      try (ServerSocket other =
+          new ServerSocket(server.getLocalPort(), 5, InetAddress.ofLiteral("127.0.0.2"))) {
+        var otherUrl = URI.create("http://127.0.0.2:" + other.getLocalPort());
+        assertEquals("FAILED no answer", run(new ApplicationCheck.Url(otherUrl), SHORT).join());
+      }
+
+      clients.get(0).getOutputStream().write('G');
+      clients.get(1).getOutputStream().write('G');
+      clients.get(2).close();
+
+      assertEquals("FAILED no answer", run(url, SHORT).join());
+    } finally {
+      for (Socket socket : Stream.concat(clients.stream(), accepted.stream()).toList()) {
+        socket.close();
+      }
     }
   }
 

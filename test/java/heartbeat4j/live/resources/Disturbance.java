@@ -18,6 +18,7 @@ enum Disturbance {
   SLOW_REEXEC(Effect.NONE),
   DNS_OUTAGE(Effect.NONE),
   FULL_TMP(Effect.NONE),
+  CONNECTION_LIMIT(Effect.NONE),
   BACKUP_FREEZE(Effect.NONE),
   REINSTALLATION(Effect.RESTART_BY_PACKAGE),
   CRASH(Effect.RESTART),
@@ -63,6 +64,7 @@ enum Disturbance {
   List<RealService> affectedServices(ServicePair pair) {
     return pair.services().stream()
         .filter(service -> this != (service.failsToStopWhenHung() ? HANG : HANG_WITH_FAILED_STOP))
+        .filter(service -> this != CONNECTION_LIMIT || service.idleClient().isPresent())
         .toList();
   }
 
@@ -74,6 +76,7 @@ enum Disturbance {
       case SLOW_REEXEC -> reexecuteSlowly(pair.owner());
       case DNS_OUTAGE -> suspendNameServer(pair);
       case FULL_TMP -> fillTmp(pair);
+      case CONNECTION_LIMIT -> useUpConnections(pair);
       case BACKUP_FREEZE -> freeze(pair);
       case REINSTALLATION -> reinstall(pair);
       case CRASH -> sh(pair.owner(), signal("KILL", pair));
@@ -165,6 +168,39 @@ enum Disturbance {
             .formatted(OUTAGE_SECONDS));
   }
 
+  /** A further client must be turned away before and after the wait. */
+  private void useUpConnections(ServicePair pair) {
+    sh(pair.client(), "touch /run/crowd");
+    try {
+      for (RealService service : affectedServices(pair)) {
+        sh(
+            pair.client(),
+            """
+            exec &>/dev/null
+            exec 3< <(while [ -e /run/crowd ]; do sleep 1; done)
+            for i in $(seq %d); do (%s) <&3 & sleep 0.05; done
+            """
+                .formatted(service.storesData() ? 20 : 40, service.idleClient().orElseThrow()));
+      }
+      pair.await("all are full", () -> servicesWithRoom(pair).isEmpty());
+      sh(pair.client(), "sleep " + OUTAGE_SECONDS);
+      assertEquals(List.of(), servicesWithRoom(pair), "no longer full");
+    } finally {
+      sh(pair.client(), "rm /run/crowd");
+    }
+  }
+
+  private List<RealService> servicesWithRoom(ServicePair pair) {
+    return affectedServices(pair).stream()
+        .filter(
+            it ->
+                pair.client()
+                        .run("timeout", "4", "bash", "-eo", "pipefail", "-c", it.tcpClient())
+                        .exit()
+                    == 0)
+        .toList();
+  }
+
   /** First the file system, as for a snapshot of the disk, and then the processes. */
   private void freeze(ServicePair pair) {
     if (pair.services().stream().anyMatch(RealService::storesData)) {
@@ -221,14 +257,14 @@ enum Disturbance {
   /** Shell text that signals every process of the services, and lists them in $pids. */
   private String signal(String name, ServicePair pair) {
     return """
-        pids=
-        for unit in %s; do
-          group=/sys/fs/cgroup$(systemctl show --value --property=ControlGroup "$unit")
-          [ "$group" != /sys/fs/cgroup ]
-          pids="$pids $(find "$group" -name cgroup.procs -exec cat {} + | grep .)"
-        done
-        kill -%s $pids
-        """
+    pids=
+    for unit in %s; do
+      group=/sys/fs/cgroup$(systemctl show --value --property=ControlGroup "$unit")
+      [ "$group" != /sys/fs/cgroup ]
+      pids="$pids $(find "$group" -name cgroup.procs -exec cat {} + | grep .)"
+    done
+    kill -%s $pids
+    """
         .formatted(words(pair, RealService::processes), name);
   }
 

@@ -1,6 +1,7 @@
 package heartbeat4j.live.resources;
 
 import java.util.Locale;
+import java.util.Optional;
 
 /**
  * The table of real services: what {@link ServicesIT} runs, and what the manual lists. Commands are
@@ -16,6 +17,8 @@ enum RealService {
           "/var/log/nginx/access.log",
           """
           echo 'server { listen ADDRESS:80; return 200 nginx; }' >/etc/nginx/sites-enabled/default
+          sed -i 's/^worker_processes.*/worker_processes 1;/; s/768;/32;/' /etc/nginx/nginx.conf
+          echo 'client_header_timeout 300;' >/etc/nginx/conf.d/patient.conf
           """),
       "curl -fsS http://ADDRESS/ | grep nginx"),
 
@@ -28,6 +31,9 @@ enum RealService {
           "/var/log/apache2/access.log",
           """
           echo 'Listen ADDRESS:80' >/etc/apache2/ports.conf
+          sed -i 's/^MaxRequestWorkers.*/MaxRequestWorkers 25/' \
+            /etc/apache2/mods-available/mpm_event.conf
+          a2dismod reqtimeout
           echo apache >/var/www/html/index.html
           """),
       "curl -fsS http://ADDRESS/ | grep apache"),
@@ -42,6 +48,7 @@ enum RealService {
           cat >>/etc/haproxy/haproxy.cfg <<END
           listen web
             bind ADDRESS:80
+            maxconn 16
             monitor-uri /health
             server backend 198.51.100.254:8080
           END
@@ -62,6 +69,7 @@ enum RealService {
           cd /etc/postgresql/15/main
           echo manual >start.conf
           pg_conftool set data_directory /srv/data/postgresql
+          pg_conftool set max_connections 10
           pg_conftool set listen_addresses '*'
           echo 'host all all 198.51.100.254/32 trust' >>pg_hba.conf
           [ -e /srv/data/postgresql ] || cp -a /var/lib/postgresql/15/main /srv/data/postgresql
@@ -73,7 +81,8 @@ enum RealService {
       """),
 
   MARIADB(
-      new Listing("MariaDB", "mariadb", "command=\"mariadb-admin ping\"", Storage.SHARED),
+      new Listing(
+          "MariaDB", "mariadb", "command=\"mariadb-admin --skip-ssl ping\"", Storage.SHARED),
       new Installation(
           "mariadb-server",
           "mariadb",
@@ -84,12 +93,13 @@ enum RealService {
           [mysqld]
           datadir = /srv/data/mysql
           bind-address = ADDRESS
+          max_connections = 10
           init-file = /etc/mysql/init.sql
           END
           cat >init.sql <<END
           create database if not exists shop;
           create table if not exists shop.t (n int);
-          grant all on shop.* to client@'198.51.100.254' identified by 'secret';
+          grant all on *.* to client@'198.51.100.254' identified by 'secret';
           END
           [ -e /srv/data/mysql ] || cp -a /var/lib/mysql /srv/data/mysql
           """),
@@ -99,7 +109,7 @@ enum RealService {
       """),
 
   REDIS(
-      new Listing("Redis", "redis-server", "command=\"redis-cli -e ping\"", Storage.SHARED),
+      new Listing("Redis", "redis-server", "command=\"redis-cli ping\"", Storage.SHARED),
       new Installation(
           "redis-server",
           "redis-server",
@@ -109,6 +119,7 @@ enum RealService {
           bind 127.0.0.1 ADDRESS
           protected-mode no
           dir /srv/data/redis
+          maxclients 16
           appendonly yes
           appendfsync always
           END
@@ -120,13 +131,17 @@ enum RealService {
 
   POSTFIX(
       new Listing(
-          "Postfix", "postfix", "command=\"curl -sS -X NOOP smtp://127.0.0.1\"", Storage.NONE),
+          "Postfix",
+          "postfix",
+          "command=\"sh -c 'postqueue -p | grep -q .'\" user=nobody",
+          Storage.NONE),
       new Installation(
           "postfix",
           "postfix@-",
           "/var/log/mail.log",
           """
           postconf myhostname=mail.example.test mydestination=example.test inet_protocols=ipv4
+          postconf default_process_limit=10
           newaliases
           """),
       """
@@ -143,21 +158,22 @@ enum RealService {
           "/var/log/syslog",
           """
           cd /etc/bind
-          echo 'options { directory "/var/cache/bind"; recursion no; dnssec-validation no; };' \
-            >named.conf.options
+          echo 'options { directory "/var/cache/bind"; recursion no; dnssec-validation no;
+            tcp-clients 10; tcp-initial-timeout 1200; };' >named.conf.options
           echo 'zone "zone.test" { type primary; file "/etc/bind/db.local"; };' >named.conf.local
           """),
       "dig +short @ADDRESS zone.test A | grep -x 127.0.0.1"),
 
   SAMBA(
-      new Listing(
-          "Samba", "smbd", "command=\"smbclient -N -c pwd //127.0.0.1/data\"", Storage.SHARED),
+      new Listing("Samba", "smbd", "command=\"smbcontrol smbd ping\"", Storage.SHARED),
       new Installation(
           "samba",
           "smbd",
           "/var/log/samba/log.smbd",
           """
           cat >>/etc/samba/smb.conf <<END
+          [global]
+          max smbd processes = 10
           [data]
           path = /srv/data/samba
           guest ok = yes
@@ -295,6 +311,28 @@ enum RealService {
   /** Succeeds if the client is served. */
   String client() {
     return expand(client);
+  }
+
+  /** One client that stays connected until its input ends; empty without a connection limit. */
+  Optional<String> idleClient() {
+    return Optional.of(
+            switch (this) {
+              case NGINX, APACHE, HAPROXY -> "(printf 'GET /'; cat) >/dev/tcp/ADDRESS/80";
+              case POSTGRESQL -> "psql -h ADDRESS -U postgres";
+              case MARIADB -> "mariadb -h ADDRESS -u client -psecret";
+              case REDIS -> "cat >/dev/tcp/ADDRESS/6379";
+              case POSTFIX -> "cat >/dev/tcp/ADDRESS/25";
+              case BIND -> "cat >/dev/tcp/ADDRESS/53";
+              case SAMBA -> "smbclient -N //ADDRESS/data";
+              case DOCKER -> "";
+            })
+        .filter(it -> !it.isEmpty())
+        .map(this::expand);
+  }
+
+  /** Like {@link #client}, but always with a connection. */
+  String tcpClient() {
+    return this == BIND ? client().replace("dig", "dig +tcp") : client();
   }
 
   private String expand(String text) {

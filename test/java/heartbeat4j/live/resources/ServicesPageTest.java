@@ -21,7 +21,9 @@ class ServicesPageTest {
                 service ->
                     "| %s | `%s` | `%s` |"
                         .formatted(
-                            service.title(), service.haresourcesLine(), service.monitorLine()))
+                            service.title(),
+                            service.haresourcesLine(),
+                            service.monitorLine().replace("|", "\\|")))
             .collect(joining("\n"));
 
     String listed =

@@ -9,15 +9,18 @@ import heartbeat4j.balancer.runtime.DirectorLog;
 import heartbeat4j.config.model.ApplicationCheck;
 import heartbeat4j.linux.process.OperatorCommands;
 import heartbeat4j.linux.process.ScriptRunner;
+import heartbeat4j.linux.threads.Threads;
 import heartbeat4j.protocol.model.resource.FailureCause;
 import heartbeat4j.protocol.model.resource.JobId;
 import heartbeat4j.protocol.model.resource.ScriptResult;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -43,6 +46,9 @@ public final class ApplicationChecks implements AutoCloseable {
 
   /** The output of a URL check that has passed with nothing but a redirect to HTTPS. */
   private static final String ONLY_REDIRECT = "only a redirect";
+
+  private static final Set<Cause> CAUSES_WHEN_FULL =
+      Set.of(Cause.TIMEOUT, Cause.CLOSED, Cause.RESET, Cause.TLS);
 
   private final ScriptRunner runner;
   private final DirectorLog log;
@@ -99,8 +105,7 @@ public final class ApplicationChecks implements AutoCloseable {
       Consumer<ScriptResult> whenDone) {
     Consumer<ScriptResult> masking = result -> whenDone.accept(withoutSecrets(result, check));
     switch (check) {
-      case ApplicationCheck.Url url ->
-          request(job, new ServerCheck.Url(url.uri().toString(), timeout), masking);
+      case ApplicationCheck.Url url -> request(job, url.uri(), timeout, masking);
       case ApplicationCheck.Command command ->
           runner.runAsUser(
               job,
@@ -113,10 +118,11 @@ public final class ApplicationChecks implements AutoCloseable {
     }
   }
 
-  private void request(JobId job, ServerCheck check, Consumer<ScriptResult> whenDone) {
+  private void request(JobId job, URI url, Duration timeout, Consumer<ScriptResult> whenDone) {
+    ServerCheck check = new ServerCheck.Url(url.toString(), timeout);
     CompletableFuture<ScriptResult> answer = new CompletableFuture<>();
     answers.put(job, answer);
-    var _ = submitOnce(check).thenAccept(it -> answer.complete(toScriptResult(it)));
+    var _ = submitOnce(check).thenAccept(it -> deliver(it, url, answer));
     var _ =
         answer
             .completeOnTimeout(
@@ -128,6 +134,18 @@ public final class ApplicationChecks implements AutoCloseable {
                   answers.remove(job);
                   whenDone.accept(result);
                 });
+  }
+
+  /** Without a thread for the query, the answer's deadline makes the result unknown. */
+  private static void deliver(CheckResult result, URI url, CompletableFuture<ScriptResult> answer) {
+    if (result.healthy() || !CAUSES_WHEN_FULL.contains(result.failure().cause())) {
+      answer.complete(toScriptResult(result));
+      return;
+    }
+    ScriptResult full = notRun("the server is full; raise its connection limit");
+    Threads.tryStart(
+        "server load",
+        () -> answer.complete(ServerLoad.isFull(url) ? full : toScriptResult(result)));
   }
 
   private static ScriptResult toScriptResult(CheckResult result) {

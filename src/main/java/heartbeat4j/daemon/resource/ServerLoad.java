@@ -1,0 +1,40 @@
+package heartbeat4j.daemon.resource;
+
+import heartbeat4j.linux.HelperProcess;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * Tells a local server that has reached its connection limit from one that hangs. Neither answers a
+ * new client, but on the connections of a hung server, requests and closes remain unread.
+ */
+final class ServerLoad {
+  /** Fewer clients are not taken for a connection limit. */
+  private static final int CLIENTS_MIN = 4;
+
+  /** After this time, the server does not count as full. */
+  private static final Duration QUERY_MAX = Duration.ofSeconds(3);
+
+  private ServerLoad() {}
+
+  /** Whether the server has read everything on most of the connections that it has accepted. */
+  static boolean isFull(URI url) {
+    int port = url.getPort() > 0 ? url.getPort() : url.getScheme().equals("https") ? 443 : 80;
+    // Other servers may listen on the same port of other addresses.
+    String address = url.getHost() + ":" + port;
+    String local = sockets("state listening src " + address).isEmpty() ? ":" + port : address;
+    List<String> accepted = sockets("state established state close-wait src " + local);
+    long served = accepted.stream().filter(it -> it.matches("ESTAB +0 .*")).count();
+    return served >= CLIENTS_MIN && 2 * served > accepted.size();
+  }
+
+  private static List<String> sockets(String filter) {
+    return HelperProcess.of(("ss -Htne " + filter).split(" "))
+        .query(QUERY_MAX)
+        .orElse("")
+        .lines()
+        .filter(it -> !it.contains("ino:0")) // Not accepted yet.
+        .toList();
+  }
+}
