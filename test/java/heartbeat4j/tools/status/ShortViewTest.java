@@ -40,20 +40,20 @@ class ShortViewTest {
   void twoNodesAndSixGroupsFitOneScreen() {
     assertEquals(
         """
-                OK: 2 of 2 nodes online, 6 of 6 groups started
+        OK: 2 of 2 nodes online, 6 of 6 groups started
 
-                NODE       STATE   GROUPS  LAST SEEN  LINKS
-                primary    active  3       this node  eth0 up
-                secondary  active  3       0.4 s ago  eth0 up
+        NODE       STATE   GROUPS  LAST SEEN  LINKS
+        primary    active  3       this node  eth0 up
+        secondary  active  3       0.4 s ago  eth0 up
 
-                GROUP               STATE    NODE       AGE  RESOURCES
-                192.0.2.10/24/eth0  running  primary    3 h  IPaddr nginx MailTo::ops::web
-                drbddisk::r0        running  primary    3 h  drbddisk Filesystem postgresql
-                192.0.2.12          running  primary    3 h  IPaddr
-                192.0.2.13          running  secondary  3 h  IPaddr a-service b-service +3
-                192.0.2.14          running  secondary  3 h  IPaddr named
-                192.0.2.15          running  secondary  3 h  IPaddr ldirectord::lb.cf
-                """,
+        GROUP               STATE    NODE       AGE  RESOURCES
+        192.0.2.10/24/eth0  running  primary    3 h  IPaddr nginx MailTo::ops::web
+        drbddisk::r0        running  primary    3 h  drbddisk Filesystem postgresql
+        192.0.2.12          running  primary    3 h  IPaddr
+        192.0.2.13          running  secondary  3 h  IPaddr a-service b-service +3
+        192.0.2.14          running  secondary  3 h  IPaddr named
+        192.0.2.15          running  secondary  3 h  IPaddr ldirectord::lb.cf
+        """,
         screen(sixGroups("secondary")));
   }
 
@@ -69,22 +69,33 @@ class ShortViewTest {
   }
 
   @Test
+  void longCauseIsShownWhole() {
+    String cause = "the start failed with exit code 1: " + "because of this, ".repeat(25) + "sorry";
+    StatusEditor status = new StatusEditor().group("primary", "web");
+    status.set("groups.0.state", "failed").set("groups.0.reason", "'" + cause + "'");
+
+    String text = text(status, false);
+
+    assertTrue(text.replaceAll("\\s+", " ").contains(cause), text);
+  }
+
+  @Test
   void deadPeerComesFirstWithItsNextStep() {
     String text = screen(sixGroups("primary").peerDead());
 
     assertEquals(
         """
-                WARNING: 1 of 2 nodes online, 6 of 6 groups started
+        WARNING: 1 of 2 nodes online, 6 of 6 groups started
 
-                Needs attention
-                  node secondary is dead
-                    next: check the power, network and heartbeat service of secondary
+        Needs attention
+          node secondary is dead
+            next: check the power, network and heartbeat service of secondary
 
-                NODE       STATE   GROUPS  LAST SEEN  LINKS
-                primary    active  6       this node  eth0 up
-                secondary  dead    0       45 s ago   eth0 dead
+        NODE       STATE   GROUPS  LAST SEEN  LINKS
+        primary    active  6       this node  eth0 up
+        secondary  dead    0       45 s ago   eth0 dead
 
-                """,
+        """,
         text.substring(0, text.indexOf("GROUP ")));
   }
 

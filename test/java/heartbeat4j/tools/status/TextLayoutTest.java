@@ -1,24 +1,11 @@
 package heartbeat4j.tools.status;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class TextLayoutTest {
-  @Test
-  void textIsTruncatedAtWordBoundaries() {
-    String text = "192.0.2.100 ".repeat(10).strip();
-
-    for (int width = 10; width < text.length(); width++) {
-      String shown = TextLayout.shorten(text, width);
-
-      assertTrue(shown.length() <= width, shown);
-      assertEquals("...", shown.replace("192.0.2.100", "").strip());
-    }
-  }
-
   @Test
   void tableNeverTruncatesAnAddress() {
     List<List<Cell>> rows =

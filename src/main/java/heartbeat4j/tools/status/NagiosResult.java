@@ -3,6 +3,7 @@ package heartbeat4j.tools.status;
 import heartbeat4j.daemon.control.ControlResult;
 import heartbeat4j.daemon.control.status.StatusJson;
 import heartbeat4j.protocol.model.ControlCharacters;
+import heartbeat4j.protocol.model.ScriptText;
 import heartbeat4j.protocol.model.status.ClusterCounts;
 import heartbeat4j.protocol.model.status.StatusDocument;
 import heartbeat4j.protocol.model.status.StatusDocument.GroupView;
@@ -22,8 +23,8 @@ record NagiosResult(ExitCode code, String line) {
   /** The number of problems that are printed; further ones are only counted. */
   private static final int PROBLEMS_MAX = 3;
 
-  /** Longer texts are shortened, so that the line fits NRPE's 1024 bytes. */
-  private static final int TEXT_CHARS_MAX = 200;
+  /** A longer text loses its end, so that the line fits NRPE's 1024 bytes. */
+  private static final int TEXT_CHARS_MAX = 700;
 
   static NagiosResult of(ControlResult answer, Optional<String> group) {
     return switch (answer) {
@@ -56,7 +57,7 @@ record NagiosResult(ExitCode code, String line) {
     List<GroupView> groups = selectedGroup.map(List::of).orElse(document.groups());
     ClusterCounts counts = ClusterCounts.of(document, groups);
     StringJoiner text = new StringJoiner(", ");
-    problems.list().stream().limit(PROBLEMS_MAX).forEach(it -> text.add(sanitize(it.summary())));
+    problems.list().stream().limit(PROBLEMS_MAX).forEach(it -> text.add(it.summary()));
     if (problems.list().size() > PROBLEMS_MAX) {
       text.add("and " + (problems.list().size() - PROBLEMS_MAX) + " more");
     }
@@ -70,7 +71,9 @@ record NagiosResult(ExitCode code, String line) {
           case CRITICAL -> ExitCode.PLUGIN_CRITICAL;
         };
     String data = performanceData(counts, problems, observer);
-    return new NagiosResult(code, "HEARTBEAT " + problems.verdict() + " - " + text + " | " + data);
+    return new NagiosResult(
+        code,
+        "HEARTBEAT %s - %s | %s".formatted(problems.verdict(), sanitize(text.toString()), data));
   }
 
   private static String performanceData(
@@ -91,6 +94,6 @@ record NagiosResult(ExitCode code, String line) {
    * start the performance data.
    */
   private static String sanitize(String text) {
-    return TextLayout.shorten(ControlCharacters.toSpaces(text).replace('|', '/'), TEXT_CHARS_MAX);
+    return ScriptText.truncate(ControlCharacters.toSpaces(text).replace('|', '/'), TEXT_CHARS_MAX);
   }
 }

@@ -2,6 +2,7 @@ package heartbeat4j.tools.status;
 
 import heartbeat4j.protocol.model.ControlCharacters;
 import heartbeat4j.protocol.model.NextStep;
+import heartbeat4j.protocol.model.ScriptText;
 import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.model.status.ClusterCounts;
 import heartbeat4j.protocol.model.status.GroupStatus;
@@ -38,8 +39,8 @@ final class ShortView {
    */
   private static final int NOTES_MAX = 3;
 
-  /** Script output in a problem's text is shortened to about three lines. */
-  private static final int TEXT_CHARS_MAX = 220;
+  /** A text that is longer than any ordinary cause loses its end; --verbose shows it whole. */
+  private static final int TEXT_CHARS_MAX = 560;
 
   private final StatusDocument document;
   private final StatusProblems problems;
@@ -122,7 +123,7 @@ final class ShortView {
     notes.stream()
         .limit(NOTES_MAX)
         .map(document.labels()::applyTo)
-        .flatMap(it -> TextLayout.wrap("", "  ", TextLayout.shorten(it, TEXT_CHARS_MAX)).stream())
+        .flatMap(it -> TextLayout.wrap("", "  ", it).stream())
         .forEach(line -> lines.add(statusView.colourize(StatusView.YELLOW, line)));
     if (notes.size() > NOTES_MAX) {
       lines.add("  " + omittedHint(notes.size() - NOTES_MAX));
@@ -147,8 +148,8 @@ final class ShortView {
     for (List<StatusProblem> sameCode : byCode.values()) {
       boolean collapsed = sameCode.size() > PROBLEMS_PER_CODE_MAX;
       for (StatusProblem problem : collapsed ? sameCode.subList(0, 1) : sameCode) {
-        String text = TextLayout.shorten(problem.text(), TEXT_CHARS_MAX);
         String others = collapsed ? " (" + omittedHint(sameCode.size() - 1) + ")" : "";
+        String text = ScriptText.truncate(problem.text(), TEXT_CHARS_MAX);
         TextLayout.wrap("  ", "    ", text + others).forEach(lines::add);
         addNextStep(problem.remedy(), lines);
       }

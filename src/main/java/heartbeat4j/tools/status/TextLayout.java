@@ -43,17 +43,6 @@ final class TextLayout {
     return lines;
   }
 
-  /** Omits whole words from the middle of a message, so that no name or address is cut. */
-  static String shorten(String text, int width) {
-    if (text.length() <= width) {
-      return text;
-    }
-    int half = (width - ELLIPSIS.length()) / 2;
-    int headEnd = text.lastIndexOf(' ', half - 1) + 1;
-    int tailStart = text.indexOf(' ', text.length() - half);
-    return text.substring(0, headEnd) + ELLIPSIS + (tailStart < 0 ? "" : text.substring(tailStart));
-  }
-
   /**
    * Omits the middle, because similar names usually differ at one of their ends. A cell with an
    * address stays whole, because a part of it would read like another address.
