@@ -181,7 +181,8 @@ final class GroupAssessment {
       }
     }
     if (report.unanswered().contains(index)) {
-      findings.add(finding(Kind.UNANSWERED, "has yet to pass a check on " + node));
+      String text = "has passed no check on " + node + " since its last start or failure";
+      findings.add(finding(Kind.UNANSWERED, text));
     }
     return findings;
   }
@@ -240,7 +241,8 @@ final class GroupAssessment {
 
   private Finding persistentDeviationFinding(List<String> scripts) {
     if (activeNodes.isEmpty()) {
-      return finding(Kind.NOT_RUNNING, "runs on no node that is in contact");
+      String nodes = freshness.nodeAbsent() ? "no node that is in contact" : "no node";
+      return finding(Kind.NOT_RUNNING, "runs on " + nodes);
     }
     String state =
         describeConditionsOn(activeNodes)

@@ -189,7 +189,7 @@ public record Status(
       String progress =
           next.map(Duration::toMillis)
               .map(it -> "attempt %d in %d.%d s".formatted(attempt, it / 1000, it % 1000 / 100))
-              .orElse("attempt %d in progress".formatted(attempt));
+              .orElse(waitsFor.isEmpty() ? "attempt " + attempt + " in progress" : "pending");
       return progress
           + (waitsFor.isEmpty() ? "" : ", as " + waitsFor)
           + (lastFailure.isEmpty() ? "" : "; the last one failed: " + lastFailure);
