@@ -72,6 +72,25 @@ class VerdictTest {
         .toList();
   }
 
+  @Test
+  void serviceThatIsBrokenEverywhereHasEachCauseNamedOnce() {
+    for (Machine it : world.machines()) {
+      it.scripts()
+          .injectFailure("web", Verb.START, new SimulatedScripts.InjectedFailure(1000, false));
+    }
+    start();
+
+    for (int i = 0; i < 60; i++) {
+      run(5);
+      for (Machine it : world.machines()) {
+        List<StatusProblem> problems = Verdicts.document(it).orElseThrow().problems();
+        var causes = problems.stream().flatMap(problem -> problem.failures().stream()).toList();
+        assertEquals(2, causes.size(), problems::toString);
+        assertTrue(problems.stream().noneMatch(problem -> problem.text().contains("in contact")));
+      }
+    }
+  }
+
   /** No monitor looks for the copy, which the operator has started outside maintenance. */
   @Test
   void copyThatStaysUnnoticedAfterItsNodeHasReturnedIsAViolation() {
