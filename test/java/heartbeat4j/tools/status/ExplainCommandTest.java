@@ -38,18 +38,33 @@ class ExplainCommandTest {
 
     assertEquals(
         """
-                group 192.0.2.10, which prefers primary
-                  wanted on     primary: it is its own node, and alive
-                  runs on       primary
-                  on this node  running: this node owns it
-                    192.0.2.10  status: OK
-                  check         web is passing: exit code 1: refused (failed 1 of 3 times)
-                  notified      MASTER to /etc/tell all: exit code 0
-                  last decisions
-                    60 s ago: take over 192.0.2.10
-                      why: this node is preferred
-                """,
+        group 192.0.2.10, which prefers primary
+          wanted on     primary: it is its own node, and alive
+          runs on       primary
+          on this node  running: this node owns it
+            192.0.2.10  status: OK
+          check         web is passing: exit code 1: refused (failed 1 of 3 times)
+          notified      MASTER to /etc/tell all: exit code 0
+          last decisions
+            60 s ago: take over 192.0.2.10
+              why: this node is preferred
+        """,
         out.toString());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"running, true", "failed, false", "stopped, false"})
+  void passingMonitorIsShownOnlyWhileItsGroupRunsHere(String state, boolean shown)
+      throws IOException {
+    StatusEditor status = new StatusEditor().set("groups", "[]").group("primary", "web nginx");
+    status.set("groups.0.state", state);
+    status.set(
+        "checks",
+        "[{name:nginx,good:true,row:0,fall:1,rise:1,required:false,groups:[web],words:OK}]");
+
+    explain(status.document(), Optional.of("web"));
+
+    assertEquals(shown, out.toString().contains("nginx is passing"), out::toString);
   }
 
   @Test
@@ -58,16 +73,16 @@ class ExplainCommandTest {
 
     assertEquals(
         """
-                group 192.0.2.11, which prefers secondary
-                  wanted on     secondary: it is its own node, and alive
-                  runs on       secondary
-                  waits         Group 192.0.2.11 is not taken yet: it may run in 4.8 s
-                  on this node  stopped: the peer owns it
-                    192.0.2.11  status: OK
-                  check         web is passing: exit code 1: refused (failed 1 of 3 times)
-                  check         eth1 is unknown: none yet
-                  no decisions yet
-                """,
+        group 192.0.2.11, which prefers secondary
+          wanted on     secondary: it is its own node, and alive
+          runs on       secondary
+          waits         Group 192.0.2.11 is not taken yet: it may run in 4.8 s
+          on this node  stopped: the peer owns it
+            192.0.2.11  status: OK
+          check         web is passing: exit code 1: refused (failed 1 of 3 times)
+          check         eth1 is unknown: none yet
+          no decisions yet
+        """,
         out.toString());
   }
 
@@ -123,13 +138,13 @@ class ExplainCommandTest {
 
     assertEquals(
         """
-                node secondary
-                  state         dead, last heartbeat 0.4 s ago
-                  owns          no group
-                  links         eth0 dead
-                  fencing       by null: attempt 3 in 7.3 s; the last one failed: no answer
-                  no decisions yet
-                """,
+        node secondary
+          state         dead, last heartbeat 0.4 s ago
+          owns          no group
+          links         eth0 dead
+          fencing       by null: attempt 3 in 7.3 s; the last one failed: no answer
+          no decisions yet
+        """,
         out.toString());
   }
 
@@ -146,13 +161,13 @@ class ExplainCommandTest {
 
     assertEquals(
         """
-                group 192.0.2.10, which prefers primary
-                  heartbeat4j   would run it on primary: nobody holds it
-                  announced by  unknown
-                  last decisions
-                    60 s ago: node secondary: is dead
-                      why: it was silent
-                """,
+        group 192.0.2.10, which prefers primary
+          heartbeat4j   would run it on primary: nobody holds it
+          announced by  unknown
+          last decisions
+            60 s ago: node secondary: is dead
+              why: it was silent
+        """,
         out.toString());
   }
 

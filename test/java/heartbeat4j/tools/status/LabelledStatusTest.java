@@ -33,7 +33,7 @@ class LabelledStatusTest {
     String text = new ShortView(status, StatusProblems.of(status), false).render();
 
     assertTrue(text.contains("group web has failed") && text.contains("ha clear web"), text);
-    assertTrue(text.lines().toList().getLast().matches("web .* " + NAME + " nginx"), text);
+    assertTrue(text.lines().toList().getLast().matches("web .* 192.0.2.10 nginx"), text);
     assertFalse(text.contains("group " + NAME), text);
   }
 

@@ -245,16 +245,12 @@ final class ClusterProblems {
   private StatusProblem toProblem(HealthCheckStatus check) {
     String text = "check " + check.name() + " is failing: " + check.describeLastResult();
     for (GroupView group : groups) {
-      if (isMonitorOf(check, group)) {
+      if (group.hasMonitor(check)) {
         Severity severity = group.state().is(GroupStatus.RUNNING) ? CRITICAL : WARNING;
         return new StatusProblem(Code.MONITOR_FAILED, severity, group.name(), text);
       }
     }
     return new StatusProblem(Code.CHECK_FAILING, WARNING, check.name(), text);
-  }
-
-  private static boolean isMonitorOf(HealthCheckStatus check, GroupView group) {
-    return group.resources().stream().anyMatch(it -> check.isMonitorOf(group.name(), it.text()));
   }
 
   private void addSettingsIgnored(String node) {

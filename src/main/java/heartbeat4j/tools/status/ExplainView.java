@@ -116,7 +116,7 @@ record ExplainView(StatusDocument document, List<String> scriptErrors) {
         .filter(address -> address.needsAttention() && address.group().equals(group.name()))
         .map(a -> "    address %s %s: %s".formatted(a.address(), a.state(), a.reason()))
         .forEach(lines::add);
-    HealthView.linesForGroup(document, group.name()).forEach(lines::add);
+    HealthView.linesForGroup(document, group).forEach(lines::add);
     String prefix = group.name() + "\t";
     scriptErrors.stream()
         .filter(line -> line.startsWith(prefix))

@@ -1,9 +1,9 @@
 package heartbeat4j.tools.status;
 
 import heartbeat4j.daemon.control.status.AgeFormat;
-import heartbeat4j.protocol.model.resource.AddressArgument;
 import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.model.status.StatusDocument.GroupView;
+import heartbeat4j.protocol.model.status.StatusDocument.ResourceView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
@@ -41,27 +41,22 @@ final class GroupTable {
 
   /**
    * Drops the arguments, then the last resources, until the list fits. The arguments of the first
-   * resource are in the group's name, unless it has a label.
+   * resource are in the group's name, unless it has a label. A virtual IP is only its address.
    */
   private static String formatResources(GroupView group, int width) {
     List<String> texts = new ArrayList<>();
-    group.resources().forEach(it -> texts.add(Resource.shortenDatabases(it.text())));
-    if (texts.isEmpty()) {
-      return "-";
-    }
-    List<String> scripts =
-        new ArrayList<>(texts.stream().map(it -> Resource.parse(it).script()).toList());
-    if (group.label().isEmpty()) {
-      texts.set(0, scripts.getFirst());
-    } else {
-      AddressArgument.of(Resource.parse(texts.getFirst()))
-          .ifPresent(it -> scripts.set(0, it.address()));
+    List<String> scripts = new ArrayList<>();
+    for (ResourceView view : group.resources()) {
+      Resource resource = Resource.parse(Resource.shortenDatabases(view.text()));
+      boolean namesGroup = texts.isEmpty() && group.label().isEmpty();
+      scripts.add(namesGroup ? resource.script() : resource.publicName());
+      texts.add((namesGroup || resource.isVirtualIp()) ? scripts.getLast() : resource.text());
     }
     String list = String.join(" ", texts);
     for (int shown = scripts.size(); list.length() > width && shown > 0; shown--) {
       int omitted = scripts.size() - shown;
       list = String.join(" ", scripts.subList(0, shown)) + (omitted == 0 ? "" : " +" + omitted);
     }
-    return list;
+    return list.isEmpty() ? "-" : list;
   }
 }

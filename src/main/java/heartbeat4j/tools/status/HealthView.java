@@ -83,23 +83,22 @@ final class HealthView {
   }
 
   /** One line for each health check and notify command that applies to the group. */
-  static List<String> linesForGroup(StatusDocument document, String group) {
+  static List<String> linesForGroup(StatusDocument document, StatusDocument.GroupView group) {
     List<String> lines = new ArrayList<>();
     for (HealthCheckStatus check : document.checks()) {
-      // The lines about a database say more than its generated check does while that passes.
-      if (check.appliesTo(group) && (check.isFailing() || !check.name().startsWith("replica:"))) {
-        String consequence = check.isFailing() ? describeConsequence(check) : "";
+      if (check.appliesTo(group.name()) && (check.isFailing() || isInformative(check, group))) {
+        String result = check.describeLastResult();
         lines.add(
-            "  check         %s is %s: %s%s"
+            "  check         %s is %s%s%s"
                 .formatted(
                     check.name(),
                     OpenEnum.textOf(check.state()),
-                    check.describeLastResult(),
-                    consequence));
+                    result.equals("-") ? "" : ": " + result,
+                    check.isFailing() ? describeConsequence(check) : ""));
       }
     }
     for (NotifyStatus status : document.notified()) {
-      if (status.group().equals(group)) {
+      if (status.group().equals(group.name())) {
         lines.add(
             "  notified      %s to %s: %s"
                 .formatted(
@@ -109,6 +108,15 @@ final class HealthView {
       }
     }
     return lines;
+  }
+
+  /**
+   * A monitor's result is outdated once its group has stopped, and a database has its own lines.
+   */
+  private static boolean isInformative(HealthCheckStatus check, StatusDocument.GroupView group) {
+    return group.hasMonitor(check)
+        ? group.state().is(GroupStatus.RUNNING)
+        : !check.name().startsWith("replica:");
   }
 
   private static String describeConsequence(HealthCheckStatus check) {

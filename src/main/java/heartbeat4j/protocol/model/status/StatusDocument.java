@@ -278,6 +278,10 @@ public record StatusDocument(
       return label.orElse(name);
     }
 
+    public boolean hasMonitor(HealthCheckStatus check) {
+      return resources.stream().anyMatch(it -> check.isMonitorOf(name, it.text()));
+    }
+
     public GroupView withCluster(GroupSummary summary) {
       return copy(label, summary);
     }
