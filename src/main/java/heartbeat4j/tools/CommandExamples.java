@@ -49,6 +49,7 @@ public final class CommandExamples {
       ha director ready 192.0.2.7 | Return this server to its configured weight.
       ha replica | Show the primary, the replicas and their lag.
       ha replica init postgresql::15/main | Replicate this node's PostgreSQL cluster 15/main.
+      ha replica apply | Give the other data nodes this node's PostgreSQL settings.
       ha replica copy | Replace this node's data by a copy of the primary's.
       ha replica accept-loss | Continue with this node's data after the primary is gone for good.
       ha restart | Restart the daemon on this node while its services keep running.

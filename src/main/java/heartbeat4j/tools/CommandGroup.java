@@ -33,6 +33,8 @@ public record CommandGroup(String heading, List<Class<?>> commands) {
   public static final List<CommandGroup> ALL =
       List.of(
           new CommandGroup(
+              "Get started", List.of(DemoCommand.class, InitCommand.class, ImportCommand.class)),
+          new CommandGroup(
               "Inspect the cluster",
               List.of(
                   StatusCommand.class,
@@ -48,9 +50,10 @@ public record CommandGroup(String heading, List<Class<?>> commands) {
                   SettingCommands.Maintenance.class,
                   SettingCommands.Disable.class,
                   SettingCommands.Enable.class,
-                  DirectorCommand.class,
-                  ReplicaCommand.class,
                   RestartCommand.class)),
+          new CommandGroup(
+              "Operate a database or a load balancer",
+              List.of(ReplicaCommand.class, DirectorCommand.class)),
           new CommandGroup(
               "Recover from a failure",
               List.of(
@@ -66,8 +69,6 @@ public record CommandGroup(String heading, List<Class<?>> commands) {
                   ReloadCommand.class,
                   NodeCommand.class,
                   KeyCommand.class)),
-          new CommandGroup(
-              "Get started", List.of(DemoCommand.class, InitCommand.class, ImportCommand.class)),
           new CommandGroup(
               "Report a problem",
               List.of(ReportCommand.class, DecodeCommand.class, VersionCommand.class)));

@@ -25,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** {@code ha restart}: replaces the daemon process while its resources keep running. */
@@ -70,6 +71,9 @@ final class RestartCommand implements Callable<Integer> {
       })
   private String unit = "";
 
+  @Parameters(hidden = true)
+  private String[] operands = {};
+
   @Spec private CommandSpec spec;
 
   private PrintWriter err;
@@ -79,6 +83,13 @@ final class RestartCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     err = spec.commandLine().getErr();
+    if (operands.length > 0) {
+      printError(
+          ("restart is for the daemon; to restart a service of %1$s, run ha maintenance %1$s,"
+                  + " restart it on its node, and run ha maintenance --off %1$s")
+              .formatted(operands[0]));
+      return ExitCode.USAGE.number();
+    }
     int secondsMin = ControlRequest.Restart.SECONDS_MIN;
     int secondsMax = ControlRequest.Restart.SECONDS_MAX;
     withinSeconds = (int) OperatorRequest.parseSeconds(withinText).orElse(0);

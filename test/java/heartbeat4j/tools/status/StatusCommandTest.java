@@ -51,51 +51,51 @@ class StatusCommandTest {
 
     assertEquals(
         """
-                primary is active, holds the local groups, settled
-                heartbeat 4.0.0 (heartbeat4j), pid 4711, auto_failback on
+        primary is active, holds the local groups, settled
+        heartbeat 4.0.0 (heartbeat4j), pid 4711, auto_failback on
 
-                NODE            STATE   HOLDS  LAST SEEN  LINKS
-                primary         active  local  this node  eth0 up
-                secondary       active  local  0.4 s ago  eth0 up
-                198.51.100.254  ping    -      0.9 s ago  198.51.100.254 up
+        NODE            STATE   HOLDS  LAST SEEN  LINKS
+        primary         active  local  this node  eth0 up
+        secondary       active  local  0.4 s ago  eth0 up
+        198.51.100.254  ping    -      0.9 s ago  198.51.100.254 up
 
-                1 of 1 ping nodes answer here; secondary reaches 1
+        1 of 1 ping nodes answer here; secondary reaches 1
 
-                1 of 2 tie-breakers answer here, 1 needed
+        1 of 2 tie-breakers answer here, 1 needed
 
-                own health 2 of 4: loop 1.3 s late 20 s ago
+        own health 2 of 4: loop 1.3 s late 20 s ago
 
-                Group 192.0.2.11 is not taken yet: it may run in 4.8 s
+        Group 192.0.2.11 is not taken yet: it may run in 4.8 s
 
-                GROUP       HERE     RUNS ON    PREFERS    WANTED HERE  REASON
-                192.0.2.10  running  primary    primary    yes          this node owns it
-                192.0.2.11  stopped  secondary  secondary  no           the peer owns it
+        GROUP       HERE     RUNS ON    PREFERS    WANTED HERE  REASON
+        192.0.2.10  running  primary    primary    yes          this node owns it
+        192.0.2.11  stopped  secondary  secondary  no           the peer owns it
 
-                ADDRESS     GROUP       LEASE  REFRESHED  RESTORED  INTERFACE  STATE      REASON
-                192.0.2.10  192.0.2.10  3 s    0.4 s ago  1x        eth0       confirmed  \
-                announced 3x, confirmed by 192.0.2.254 after 4 ms
+        ADDRESS     GROUP       LEASE  REFRESHED  RESTORED  INTERFACE  STATE      REASON
+        192.0.2.10  192.0.2.10  3 s    0.4 s ago  1x        eth0       confirmed  \
+        announced 3x, confirmed by 192.0.2.254 after 4 ms
 
-                FAILURE                 DUPLICATE ADDRESS FOR  REASON
-                this node stands still  0.0 s at most          they go by themselves
-                all links are cut       as long as it lasts    neither node can know
+        FAILURE                 DUPLICATE ADDRESS FOR  REASON
+        this node stands still  0.0 s at most          they go by themselves
+        all links are cut       as long as it lasts    neither node can know
 
-                HELPER                              STATE  REASON
-                respawn hacluster /usr/lib/monitor  runs   pid 812
+        HELPER                              STATE  REASON
+        respawn hacluster /usr/lib/monitor  runs   pid 812
 
-                CHECK  STATE    SINCE      NEXT CHECK  ON FAILURE  GROUPS      LAST RESULT
-                web    passing  5 min ago  in 1.6 s    unhealthy   all         \
-                exit code 1: refused (failed 1 of 3 times)
-                eth1   unknown  -          -           penalty 20  192.0.2.11  none yet
+        CHECK  STATE    SINCE      NEXT CHECK  ON FAILURE  GROUPS      LAST RESULT
+        web    passing  5 min ago  in 1.6 s    unhealthy   all         \
+        exit code 1: refused (failed 1 of 3 times)
+        eth1   unknown  -          -           penalty 20  192.0.2.11  none yet
 
-                GROUP       NOTIFIED  ENDED      COMMAND        RESULT
-                192.0.2.10  MASTER    3.0 s ago  /etc/tell all  exit code 0
+        GROUP       NOTIFIED  ENDED      COMMAND        RESULT
+        192.0.2.10  MASTER    3.0 s ago  /etc/tell all  exit code 0
 
-                LAST DECISIONS
-                  60 s ago: take over 192.0.2.10
-                    why: this node is preferred
+        LAST DECISIONS
+          60 s ago: take over 192.0.2.10
+            why: this node is preferred
 
-                DROPPED PACKETS  3 wrong signature
-                """,
+        DROPPED PACKETS  3 wrong signature
+        """,
         out.toString());
   }
 
@@ -105,13 +105,13 @@ class StatusCommandTest {
 
     assertEquals(
         """
-                Needs attention
-                  fencing of secondary by null: attempt 3 in 7.3 s; the last one failed: no answer
-                    next: repair the device, or power secondary off and run \
-                ha fence-confirm secondary
-                  node secondary is dead
-                    next: check the power, network and heartbeat service of secondary
-                """,
+        Needs attention
+          fencing of secondary by null: attempt 3 in 7.3 s; the last one failed: no answer
+            next: repair the device, or power secondary off and run \
+        ha fence-confirm secondary
+          node secondary is dead
+            next: check the power, network and heartbeat service of secondary
+        """,
         out.toString().substring(out.toString().indexOf("Needs attention")));
   }
 
@@ -224,6 +224,15 @@ class StatusCommandTest {
   })
   void ageIsFormattedInSecondsMinutesOrHours(long millis, String text) {
     assertEquals(text, StatusView.formatAgo(millis));
+  }
+
+  @Test
+  void restartOfAGroupSaysHowToRestartAService() {
+    StringWriter error = new StringWriter();
+
+    assertEquals(2, Ha.commandLine().setErr(new PrintWriter(error)).execute("restart", "shop"));
+
+    assertTrue(error.toString().contains("ha maintenance --off shop"), error::toString);
   }
 
   @Test
