@@ -14,6 +14,8 @@ import heartbeat4j.protocol.model.status.AdminStatus;
 import heartbeat4j.protocol.model.status.Status.GroupState;
 import heartbeat4j.protocol.model.status.StatusDocument;
 import heartbeat4j.protocol.model.status.StatusProblems;
+import heartbeat4j.protocol.replication.model.ServerCondition;
+import heartbeat4j.protocol.replication.status.DatabaseFixture;
 import heartbeat4j.tools.common.ExitCode;
 import heartbeat4j.tools.status.StatusView;
 import java.time.Duration;
@@ -55,10 +57,14 @@ class ProgressReporterTest {
             true));
   }
 
-  /** The last status is repeated, and each poll takes a second. */
   private ExitCode disable(StatusDocument... after) {
+    return await(WaitGoals.allStopped(List.of(GROUP.text())), StatusFixture.healthy(), after);
+  }
+
+  /** The last status is repeated, and each poll takes a second. */
+  private ExitCode await(WaitGoals.Goal goal, StatusDocument before, StatusDocument... after) {
     Deque<StatusDocument> answers = new ArrayDeque<>(List.of(after));
-    answers.addFirst(StatusFixture.healthy());
+    answers.addFirst(before);
     ProgressReporter progress =
         new ProgressReporter(
             _ ->
@@ -69,11 +75,7 @@ class ProgressReporterTest {
             steps::add,
             errors::add,
             () -> nanos += Duration.ofSeconds(1).toNanos());
-    ExitCode code =
-        progress.runAndAwaitGoal(
-            () -> ExitCode.OK,
-            it -> WaitGoals.allStopped(WaitGoals.groupsNamed(it, GROUP.text())),
-            Duration.ofMinutes(1));
+    ExitCode code = progress.runAndAwaitGoal(() -> ExitCode.OK, _ -> goal, Duration.ofMinutes(1));
     steps.removeIf(it -> it.contains("not taken yet"));
     return code;
   }
@@ -88,6 +90,46 @@ class ProgressReporterTest {
     assertEquals(
         List.of("  2.0 s  192.0.2.11: stopping on secondary", "  4.0 s  192.0.2.11: stopped"),
         steps);
+  }
+
+  @Test
+  void moveWaitsUntilTheFormerPrimaryIsASynchronousReplica() {
+    StatusDocument streaming = new DatabaseFixture().withoutReplica().document();
+
+    ExitCode code =
+        await(
+            WaitGoals.NONE,
+            primaryOnBob(),
+            bobStopped(),
+            streaming,
+            streaming,
+            new DatabaseFixture().document());
+
+    assertEquals(ExitCode.OK, code);
+    assertEquals(
+        List.of("  3.0 s  waiting: bob is not a replica of the new primary yet"),
+        steps.stream().filter(it -> it.contains("waiting")).toList());
+    assertEquals(List.of(), errors);
+  }
+
+  @Test
+  void formerPrimaryThatDoesNotReturnIsAWarning() {
+    assertEquals(ExitCode.OK, await(WaitGoals.NONE, primaryOnBob(), bobStopped()));
+
+    assertEquals(
+        List.of("warning: bob is not a replica of the new primary yet; see: ha replica"), errors);
+  }
+
+  private static StatusDocument primaryOnBob() {
+    String json = StatusJson.write(new DatabaseFixture().document());
+    var read = StatusJson.read(json.replace("\"primary\":\"alice\"", "\"primary\":\"bob\""));
+    return ((StatusJson.Read.Valid) read).document();
+  }
+
+  private static StatusDocument bobStopped() {
+    return new DatabaseFixture()
+        .report(DatabaseFixture.BOB, ServerCondition.STOPPED, "")
+        .document();
   }
 
   @Test

@@ -43,6 +43,9 @@ public final class ProgressReporter {
    */
   private static final Duration GRACE = Duration.ofSeconds(5);
 
+  /** How long a former primary is awaited as a replica. The command then succeeds all the same. */
+  private static final Duration REPLICA_WAIT_MAX = Duration.ofSeconds(30);
+
   private static final String UNSETTLED = "the cluster has not settled";
 
   private final DaemonEndpoint daemon;
@@ -92,10 +95,12 @@ public final class ProgressReporter {
         .forEach(it -> printedStates.put(it.name(), describeState(before.get(), it)));
     long startNanos = nextPoll.getAsLong();
     ExitCode code = command.get();
-    return code == ExitCode.OK ? awaitGoal(goal.apply(before.get()), startNanos, timeout) : code;
+    return code == ExitCode.OK
+        ? awaitGoal(goal.apply(before.get()), before.get(), startNanos, timeout)
+        : code;
   }
 
-  private ExitCode awaitGoal(Goal goal, long startNanos, Duration timeout) {
+  private ExitCode awaitGoal(Goal goal, StatusDocument before, long startNanos, Duration timeout) {
     long firstPollNanos = nextPoll.getAsLong();
     long lastBusyAt = firstPollNanos;
     long remindAt = firstPollNanos + FIRST_REMINDER.toNanos();
@@ -114,10 +119,15 @@ public final class ProgressReporter {
         remindAt = now + FIRST_REMINDER.toNanos();
       }
       Optional<GroupView> pendingGroup = goal.firstPendingGroup(status.get());
+      Optional<String> replica = WaitReasons.ofFormerPrimary(before, status.get());
       if (isClusterChanging(status.get())) {
         lastBusyAt = now;
       } else if (pendingGroup.isEmpty()) {
-        return ExitCode.OK;
+        boolean lastPoll = now - startNanos >= timeout.minusSeconds(1).toNanos();
+        if (replica.isEmpty() || lastPoll || now - lastBusyAt >= REPLICA_WAIT_MAX.toNanos()) {
+          replica.ifPresent(it -> onError.accept("warning: " + it + "; see: ha replica"));
+          return ExitCode.OK;
+        }
       } else if (now - lastBusyAt >= GRACE.toNanos()) {
         onError.accept(
             "failed: group %1$s is %2$s; see: ha explain %1$s"
@@ -126,7 +136,7 @@ public final class ProgressReporter {
                     describeState(status.get(), pendingGroup.get())));
         return ExitCode.FAILURE;
       }
-      reason = status.get().labels().applyTo(waitReason(status.get(), pendingGroup));
+      reason = status.get().labels().applyTo(waitReason(status.get(), pendingGroup, replica));
       if (now - remindAt >= 0) {
         printWithElapsedTime(now - startNanos, "waiting: " + reason);
         remindAt = now + REMINDER_INTERVAL.toNanos();
@@ -138,12 +148,13 @@ public final class ProgressReporter {
     return ExitCode.FAILURE;
   }
 
-  private static String waitReason(StatusDocument status, Optional<GroupView> pendingGroup) {
+  private static String waitReason(
+      StatusDocument status, Optional<GroupView> pendingGroup, Optional<String> replica) {
     return pendingGroup
         .flatMap(group -> WaitReasons.describeActivity(status, group))
         .or(() -> WaitReasons.of(status))
         .or(() -> pendingGroup.map(it -> "group " + it.name() + " is not in the requested state"))
-        .orElse(UNSETTLED);
+        .orElse(replica.orElse(UNSETTLED));
   }
 
   /** Why a move that the daemon has accepted cannot begin yet. */

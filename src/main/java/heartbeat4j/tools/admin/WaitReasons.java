@@ -5,6 +5,7 @@ import heartbeat4j.daemon.control.ControlResult;
 import heartbeat4j.daemon.control.DaemonEndpoint;
 import heartbeat4j.daemon.control.status.StatusJson;
 import heartbeat4j.protocol.model.status.AdminView;
+import heartbeat4j.protocol.model.status.DatabaseStatus;
 import heartbeat4j.protocol.model.status.GroupStatus;
 import heartbeat4j.protocol.model.status.StatusDocument;
 import heartbeat4j.protocol.model.status.StatusDocument.GroupView;
@@ -52,6 +53,18 @@ public final class WaitReasons {
         .filter(it -> it.state().is(GroupStatus.STARTING) || it.state().is(GroupStatus.STOPPING))
         .findFirst()
         .map(it -> "group %s is still %s on %s".formatted(it.group(), it.state(), it.node()));
+  }
+
+  /** A node that has given up its primary since the earlier status, and does not stream yet. */
+  static Optional<String> ofFormerPrimary(StatusDocument before, StatusDocument now) {
+    for (DatabaseStatus database : before.databases()) {
+      String former = database.record().map(DatabaseStatus.Roles::primary).orElse("");
+      if (now.databases().stream()
+          .anyMatch(it -> it.name().equals(database.name()) && it.awaitsReplica(former))) {
+        return Optional.of(former + " is not a replica of the new primary yet");
+      }
+    }
+    return Optional.empty();
   }
 
   /** A move lets a running start finish first, unless that start is on the target. */

@@ -130,6 +130,15 @@ public record DatabaseStatus(
     return members.stream().filter(it -> it.node().equals(node)).findFirst();
   }
 
+  /** Whether that node is an online replica that does not stream, or that no commit waits for. */
+  public boolean awaitsReplica(String node) {
+    boolean alone = record.flatMap(Roles::replica).isEmpty();
+    return findMember(node)
+        .filter(it -> !it.role().is(Role.PRIMARY) && !it.state().is(State.OFFLINE))
+        .filter(it -> alone || !it.state().is(State.STREAMING))
+        .isPresent();
+  }
+
   /** Why replication keeps that node from becoming primary; the summary has the background. */
   public Optional<String> describeObstacle(String node) {
     Optional<Member> member = findMember(node).filter(it -> !it.canTakeOver().orElse(true));
