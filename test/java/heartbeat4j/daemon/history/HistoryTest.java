@@ -12,6 +12,7 @@ import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.model.step.Event;
+import heartbeat4j.protocol.model.step.OwnershipReason;
 import heartbeat4j.protocol.model.step.StateChange;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -376,6 +377,25 @@ class HistoryTest {
   }
 
   @Test
+  void releaseNamesWhatIsFailingWithoutArguments() throws InterruptedException {
+    History history = history(directory);
+    history.start();
+    GroupName web = new GroupName("web");
+
+    step(
+        new StepRecorder(history),
+        new StateChange.CheckChanged(new CheckName("disk"), false, ""),
+        new StateChange.CheckChanged(new CheckName("disk"), true, ""),
+        new StateChange.CheckChanged(new CheckName("Db::hunter"), false, ""),
+        new StateChange.GroupHealth(web, false, List.of(Resource.parse("Web::hunter")), ""),
+        new StateChange.OwnerChanged(
+            List.of(web), false, Optional.empty(), OwnershipReason.HEALTH, ""));
+
+    await(() -> stored.get() == 5);
+    assertEquals("Db, Web", report(history).events().getLast().event().subject());
+  }
+
+  @Test
   void quorumHealthChecksAndMonitorsAreRecorded() throws InterruptedException {
     History history = history(directory);
     history.start();
@@ -388,7 +408,7 @@ class HistoryTest {
         new StateChange.CheckChanged(new CheckName("disk"), false, "exit\ncode 1"),
         new StateChange.CheckChanged(new CheckName("disk"), true, ""),
         new StateChange.MonitorFailed(web, Resource.parse("nginx"), "exit code 3"),
-        new StateChange.GroupHealth(web, false, "nginx failed"));
+        new StateChange.GroupHealth(web, false, List.of(), "nginx failed"));
 
     await(() -> stored.get() == 6);
     assertEquals(

@@ -170,6 +170,18 @@ class StatusPageTest {
         "Failover: Db from secondary to primary ok");
   }
 
+  @Test
+  void failoverNamesTheCheckThatFailed() throws IOException {
+    var release = HistoryEvent.of(EventKind.GROUP_RELEASED).withGroup("web").withSubject("nginx");
+    List<TimedEvent> steps =
+        List.of(
+            new TimedEvent("secondary", START, release),
+            step(EventKind.GROUP_ACQUIRED, "web", START + 1));
+    failovers.add(new Failover("web", "secondary", "primary", "health", Failover.Result.OK, steps));
+
+    assertInOrder(text("cause"), "Failover: web", "the check of nginx failed on secondary");
+  }
+
   private void losePeer() {
     cluster.peerDead().set("quorum.words", "'2 of 3 nodes in contact, 2 required'");
   }

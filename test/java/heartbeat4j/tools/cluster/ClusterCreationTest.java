@@ -63,7 +63,7 @@ class ClusterCreationTest {
     cluster.run("alice", init(false, "web::a,b", "Delay::1", "job", "web::c"));
 
     assertEquals(
-        List.of("cluster 198.51.100.100", "monitor web::a,b", "monitor web::c"),
+        List.of("cluster alice-bob", "monitor web::a,b", "monitor web::c"),
         bob.read("ha.cf").lines().filter(it -> it.matches("(cluster|monitor) .*")).toList());
   }
 

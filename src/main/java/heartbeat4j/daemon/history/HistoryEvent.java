@@ -10,7 +10,7 @@ import java.util.function.UnaryOperator;
  * resource} and {@code detail} can hold resource arguments or script output.
  *
  * @param peer the other node that the event concerns
- * @param subject the command, health check, link or version
+ * @param subject the command, health check, link or version; for a release, the failed checks
  * @param outcome a short result, such as ok, timeout, exit 1, up or down
  * @param reason a code from a small fixed set, such as node_failure
  * @param user who ran the command

@@ -114,7 +114,7 @@ final class FailoverTimelines {
     html.add(
         "</h3><p class=note>{} &middot; {} &middot; <span class=time>total {}</span>",
         PageTimes.formatDate(failover.startMillis()),
-        describeCause(failover.reason()),
+        describeCause(failover),
         failover.result() == Failover.Result.INCOMPLETE
             ? "unknown"
             : Formats.secondsWithMillis(failover.durationMillis()));
@@ -159,8 +159,12 @@ final class FailoverTimelines {
     }
   }
 
-  private static String describeCause(String code) {
-    return CAUSES.getOrDefault(code, code.replace('_', ' '));
+  private static String describeCause(Failover failover) {
+    return failover.steps().stream()
+        .filter(it -> it.is(EventKind.GROUP_RELEASED) && !it.event().subject().isEmpty())
+        .map(it -> "the check of " + it.event().subject() + " failed on " + it.node())
+        .findFirst()
+        .orElse(CAUSES.getOrDefault(failover.reason(), failover.reason().replace('_', ' ')));
   }
 
   private void addOtherGroups(Failover shown, List<Failover> others) {
@@ -200,9 +204,9 @@ final class FailoverTimelines {
     long end = offset * 1000 / total;
     html.add(
         """
-                <li><span class=time>+{}</span> <span>{}</span><svg aria-hidden=true>\
-                <rect x='{}%' width='{}%' y='3' height='8'/><circle cx='{}%' cy='7' r='4'/></svg>
-                """,
+        <li><span class=time>+{}</span> <span>{}</span><svg aria-hidden=true>\
+        <rect x='{}%' width='{}%' y='3' height='8'/><circle cx='{}%' cy='7' r='4'/></svg>
+        """,
         Formats.secondsWithMillis(offset),
         describeRedactedStep(step, group),
         begin / 10.0,

@@ -221,7 +221,8 @@ final class ResourceMonitors {
               .formatted(unhealthy ? "unhealthy" : "healthy again", group),
           reason.orElse(recoveryReason));
       outbox.recordStateChange(
-          new StateChange.GroupHealth(group, !unhealthy, reason.orElse(recoveryReason)));
+          new StateChange.GroupHealth(
+              group, !unhealthy, resourcesWithFailures(), reason.orElse(recoveryReason)));
     }
   }
 

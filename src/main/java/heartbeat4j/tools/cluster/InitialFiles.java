@@ -44,24 +44,24 @@ record InitialFiles(
 
   private static final String HA_CF =
       """
-            # After a change, run ha apply. See man ha.cf.
-            %s
+      # After a change, run ha apply. See man ha.cf.
+      %s
 
-            # The title of the status page.
-            cluster %s
+      # The title of the status page.
+      cluster %s
 
-            # Heartbeats go to these addresses; each node skips its own.
-            %s
+      # Heartbeats go to these addresses; each node skips its own.
+      %s
 
-            # A node is dead after deadtime seconds of silence; at startup, after initdead.
-            %s
+      # A node is dead after deadtime seconds of silence; at startup, after initdead.
+      %s
 
-            # A group stays where it is when its preferred node returns.
-            auto_failback off
-            %s
-            logfacility local0
-            logfile /var/log/ha-log
-            """;
+      # A group stays where it is when its preferred node returns.
+      auto_failback off
+      %s
+      logfacility local0
+      logfile /var/log/ha-log
+      """;
 
   private static final String LABEL =
       """
@@ -73,9 +73,9 @@ record InitialFiles(
   private static final String MONITORS =
       """
 
-            # A service that fails is restarted, and moves if that does not help. To test the
-            # application itself, add url=http://localhost/ or command="..." to its line.
-            """;
+      # A service that fails is restarted, and moves if that does not help. To test the
+      # application itself, add url=http://localhost/ or command="..." to its line.
+      """;
 
   /** A virtual IP as the operator gave it: ADDRESS[/PREFIX[/INTERFACE]]. */
   record Vip(InetAddress address, Optional<Integer> prefix, Optional<String> device) {
@@ -144,7 +144,7 @@ record InitialFiles(
         "node "
             + String.join(" ", nodes)
             + (witnesses.isEmpty() ? "" : "\nwitness " + String.join(" ", witnesses)),
-        vip.address().getHostAddress(),
+        String.join("-", nodes),
         all.stream()
             .map(it -> link + heartbeatAddress(it, ipv6).ip())
             .collect(Collectors.joining("\n")),

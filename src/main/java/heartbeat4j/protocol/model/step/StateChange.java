@@ -33,7 +33,8 @@ public sealed interface StateChange {
   record CheckChanged(CheckName name, boolean good, String detail) implements StateChange {}
 
   /** Failed monitors make this node unhealthy for the group, or no longer do. */
-  record GroupHealth(GroupName group, boolean healthy, String detail) implements StateChange {}
+  record GroupHealth(GroupName group, boolean healthy, List<Resource> failed, String detail)
+      implements StateChange {}
 
   /** A monitor has found a resource failed, which is now restarted. */
   record MonitorFailed(GroupName group, Resource resource, String detail) implements StateChange {}
