@@ -1,6 +1,7 @@
 package heartbeat4j.tools;
 
 import heartbeat4j.GeneratedSection;
+import heartbeat4j.protocol.model.NextStep;
 import heartbeat4j.protocol.model.status.StatusProblem;
 import heartbeat4j.protocol.model.status.StatusProblem.Code;
 import heartbeat4j.protocol.model.status.StatusProblem.Severity;
@@ -21,7 +22,7 @@ class ProblemCodesPageTest {
 
   /** A command with its options and placeholders, or a directive with an underscore. */
   private static final Pattern LITERAL =
-      Pattern.compile("\\bha (key )?[a-z-]+( --[a-z-]+| [A-Z]{2,})*|\\b[a-z]+(_[a-z]+)+");
+      Pattern.compile("\\bha (key |replica )?[a-z-]+( --[a-z-]+| [A-Z]{2,})*|\\b[a-z]+(_[a-z]+)+");
 
   @Test
   void tableIsUpToDate() throws IOException {
@@ -33,7 +34,7 @@ class ProblemCodesPageTest {
             .map(code -> row(code, commentOf(code, source)))
             .collect(Collectors.joining());
 
-    String table = "\n| Code | Meaning |\n| --- | --- |\n" + rows + "\n";
+    String table = "\n| Code | Meaning | Remedy |\n| --- | --- | --- |\n" + rows + "\n";
     GeneratedSection.assertUpToDate(PAGE, getClass(), table);
   }
 
@@ -42,12 +43,20 @@ class ProblemCodesPageTest {
         new StatusProblem(code, Severity.WARNING, code.subjectType().name(), "");
     // The placeholder says what the subject is, so "node NODE is dead" needs no first word.
     String summary = problem.summary().replaceFirst("(?i)^([a-z]+) (?=\\1 )", "");
-    String meaning = (sentence(summary) + " " + comment).strip();
-    return "| `%s` | %s |\n".formatted(code.id(), meaning);
+    String meaning = (sentence(markLiterals(summary)) + " " + comment).strip();
+    return "| `%s` | %s | %s |\n".formatted(code.id(), meaning, sentence(problem.remedy()));
   }
 
-  private static String sentence(String message) {
-    String text = LITERAL.matcher(message).replaceAll("`$0`");
+  private static String sentence(NextStep step) {
+    String command = step.command().isEmpty() ? "" : " `" + step.command() + "`";
+    return sentence(markLiterals(step.advice()) + command + markLiterals(step.rest()));
+  }
+
+  private static String markLiterals(String message) {
+    return LITERAL.matcher(message).replaceAll("`$0`");
+  }
+
+  private static String sentence(String text) {
     return Character.toUpperCase(text.charAt(0)) + text.substring(1) + ".";
   }
 

@@ -76,10 +76,10 @@ final class ClusterProblems {
             document.notified()));
     problems.addAll(failingChecks);
     if (!groups.isEmpty() && groups.stream().allMatch(document::isDisabled)) {
-      add(Code.ALL_GROUPS_DISABLED, WARNING, document.self(), "all groups are disabled");
+      addWarning(Code.ALL_GROUPS_DISABLED, document.self());
     }
     if (!document.admin().settings().isEmpty()) {
-      document.admin().ignoring().forEach(this::addSettingsIgnored);
+      document.admin().ignoring().forEach(it -> addWarning(Code.SETTINGS_IGNORED, it));
     }
     problems.sort(
         Comparator.comparing(StatusProblem::severity).reversed().thenComparing(causesFirst()));
@@ -253,9 +253,8 @@ final class ClusterProblems {
     return new StatusProblem(Code.CHECK_FAILING, WARNING, check.name(), text);
   }
 
-  private void addSettingsIgnored(String node) {
-    String text = "node " + node + " ignores maintenance, standby and disabled groups";
-    add(Code.SETTINGS_IGNORED, WARNING, node, text);
+  private void addWarning(Code code, String node) {
+    add(code, WARNING, node, code.summaryFor(node));
   }
 
   private void add(Code code, Severity severity, String subject, String text) {

@@ -20,12 +20,6 @@ public record NextStep(String advice, String command, String rest) {
     return new NextStep(words + advice, command, rest);
   }
 
-  public NextStep followedBy(String words) {
-    return command.isEmpty()
-        ? new NextStep(advice + words)
-        : new NextStep(advice, command, rest + words);
-  }
-
   /** This step with a name in the place of each %s. */
   public NextStep withName(String name) {
     return new NextStep(

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 class ReadinessFaultsTest {
   private static final NextStep RELOAD =
       new NextStep("correct that setting, then on bob, run:", "pg_ctlcluster 15 main reload");
-  private static final String INIT = "run ha replica init postgresql::15/main";
+  private static final NextStep INIT = new NextStep("run", "ha replica init postgresql::15/main");
 
   private final DatabaseFixture cluster = new DatabaseFixture();
 
@@ -146,7 +146,7 @@ class ReadinessFaultsTest {
   void nodeThatHasNotBeenSetUpIsNotToldToCopy() {
     cluster.withoutReplica().emptied(BOB).unmet(BOB, Kind.NOT_SET_UP, "", INIT);
 
-    assertEquals(INIT + " on alice", nextStepOf(Code.REPLICA_NEEDS_COPY));
+    assertEquals(INIT.text() + " on alice", nextStepOf(Code.REPLICA_NEEDS_COPY));
   }
 
   @Test

@@ -95,10 +95,6 @@ public record StatusProblem(
         "a stop of %s would cause an outage, because other nodes have lost contact",
         "check the firewall and the links between the other nodes; until then, do not"
             + " stop or reboot %s"),
-    /**
-     * With fewer than half, it cannot take over. With none, it stops its groups when its peer shuts
-     * down.
-     */
     TIEBREAKER_UNREACHABLE(
         "node %s reaches too few tie-breakers",
         "check that %s can ping the tie-breakers; until then, do not stop or reboot its peer"),
@@ -116,10 +112,7 @@ public record StatusProblem(
     TAKEOVER_PENDING(
         "the groups of dead node %s have not been taken over",
         "run `ha explain` to see what the takeover waits for"),
-    /**
-     * Its latest test or use has failed. Critical if the agent would confirm without cutting the
-     * node off.
-     */
+    /** Its latest test or use has failed. Critical if the agent only pretends to fence. */
     FENCE_DEVICE_FAILED(
         "a fence device of %s is not operational",
         "check the device and its credentials; test it with `ha fence --dry-run`"),
@@ -154,7 +147,6 @@ public record StatusProblem(
         "repair the check on %s, or correct its line in ha.cf and run `ha apply`"),
     /** Its file system should be stopped. {@code ha status} there names the holder. */
     DEVICE_IN_USE("the kernel of %s has not released a disk", "on %s, end what holds the device"),
-    /** The settings are those of {@code members_differ}. */
     MEMBERS_NOT_LOADED(
         "%s would start with other cluster settings than it has loaded",
         "on %s, complete the change with `ha node` or ha apply, or undo the edit; until"
@@ -166,10 +158,6 @@ public record StatusProblem(
             + " undo the edit"),
     KEY_ROTATION_UNFINISHED("%s still accepts the old key", "run `ha key rotate`"),
     SETTINGS_IGNORED("node %s ignores maintenance, standby and disabled groups", "upgrade %s"),
-    /**
-     * These are the members, the witnesses, {@code quorum}, and whether there is a fence device or
-     * {@code self_fence}.
-     */
     MEMBERS_DIFFER(
         "no group starts, because %s has other cluster settings",
         "on this node (unless a member change was interrupted: repeat that), run `ha apply`"),
@@ -334,10 +322,6 @@ public record StatusProblem(
     CONFIGURATION_DIFFERS(
         "the configuration of %s differs",
         "on this node (or on %s, to keep a manual edit there), run `ha apply`"),
-    /**
-     * It has missed an applied change, so it gets no failback and no group that the change has
-     * redefined.
-     */
     NODE_OUTDATED("node %s is outdated", "to give %s the newest files, run on any node `ha apply`"),
     /** A change of haresources has not finished after 30 s. */
     RELOAD_INCOMPLETE(
@@ -345,57 +329,47 @@ public record StatusProblem(
         "reload all nodes, or find the resource that does not start or stop with `ha explain`"),
     /** Critical if that problem is critical. */
     PEER_PROBLEM("node %s reports a problem of its own", "run `ha status` on %s"),
-    /**
-     * No replica that has every commit is ready to become primary, or a setting of the database
-     * defeats synchronous replication.
-     */
+    /** No replica that has every commit can become primary, or commits do not wait for it. */
     NO_SYNCHRONOUS_REPLICA(
-        SubjectType.GROUP, "a database of group %s has no synchronous replica", "run `ha replica`"),
+        SubjectType.GROUP,
+        "a database of group %s has no synchronous replica",
+        "get a replica to stream; until then, do not stop the primary"),
     /** The replica's node is online. A rewind or a copy may be in progress. */
     REPLICA_NOT_STREAMING(
         SubjectType.GROUP,
         "a replica of a database of group %s does not stream",
-        "run `ha replica`"),
-    /** Its data is missing, foreign, outdated or diverged. Run {@code ha replica copy} there. */
+        "if it lasts, check its database log and its connection to the primary"),
+    /** Its data is missing, foreign, outdated or diverged. */
     REPLICA_NEEDS_COPY(
         SubjectType.GROUP,
         "a replica of a database of group %s needs a full copy",
         "on that node, run `ha replica copy`"),
-    /**
-     * The cluster neither promotes nor rewinds that data. On its node, {@code ha replica
-     * accept-loss} keeps it, and {@code ha replica copy} discards it.
-     */
     DATA_RESTORED(
         SubjectType.GROUP,
         "the data of a database of group %s has been restored or replaced on a node",
-        "run `ha replica`"),
-    /**
-     * An online member lacks the newest record or sends no reports, no majority has confirmed the
-     * record, or replication has not been set up.
-     */
+        "on that node, keep it with `ha replica accept-loss`, or discard it with ha replica copy"),
+    /** A member lacks the newest record, or replication has not been set up. */
     RECORD_INCOMPLETE(
         SubjectType.GROUP,
         "the replication record of a database of group %s is incomplete",
-        "run `ha replica`"),
+        "start all members, and check their state directories"),
     /** Critical. The primary has no replica, and may not or cannot continue without one. */
     COMMITS_WAITING(
         SubjectType.GROUP,
         "commits to a database of group %s wait for a replica",
-        "run `ha replica`"),
+        "bring a replica back, or enough members for a majority"),
 
-    /**
-     * A data node lacks something that a takeover or its clients need, such as a valid
-     * configuration, a locale or a replay that keeps up.
-     */
+    /** It lacks something that a takeover needs, such as a valid configuration or a locale. */
     DATABASE_CHECK_FAILED(
-        SubjectType.GROUP, "a node of a database of group %s is not ready", "run `ha replica`"),
+        SubjectType.GROUP,
+        "a node of a database of group %s is not ready",
+        "repair what `ha replica` names"),
 
-    /**
-     * Clients that work with the primary may fail after a takeover, for example because of
-     * pg_hba.conf.
-     */
+    /** Clients may fail after a takeover, for example because of pg_hba.conf. */
     DATABASE_NODES_DIFFER(
-        SubjectType.GROUP, "the nodes of a database of group %s differ", "run `ha replica`");
+        SubjectType.GROUP,
+        "the nodes of a database of group %s differ",
+        "on the node with the right files, run `ha replica apply`");
 
     private final SubjectType subjectType;
     private final String summary;

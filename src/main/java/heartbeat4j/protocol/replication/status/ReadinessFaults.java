@@ -66,10 +66,9 @@ record ReadinessFaults(DatabaseFacts facts) {
     List<NodeName> named = facts.namedNodes();
     if (condition.kind() == UnmetCondition.Kind.NOT_SET_UP && !named.isEmpty()) {
       boolean possible = facts.isPrimaryRunning() && facts.silentMembers().isEmpty();
-      return condition
-          .remedy()
-          .precededBy(possible ? "" : "when all members and the primary run, ")
-          .followedBy(" on " + named.getFirst());
+      NextStep init =
+          condition.remedy().precededBy(possible ? "" : "when all members and the primary run, ");
+      return new NextStep(init.advice(), init.command(), " on " + named.getFirst());
     }
     if (condition.kind() != UnmetCondition.Kind.PROGRAM_REPLACED) {
       return condition.remedy();
