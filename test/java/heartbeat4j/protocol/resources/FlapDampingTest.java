@@ -19,7 +19,7 @@ class FlapDampingTest {
 
   private void move(FlapLimit limit, long... at) {
     for (long second : at) {
-      damping.recordMove(after(seconds(second)), limit);
+      damping.recordMove(after(seconds(second)), limit, /* planned= */ false);
     }
   }
 
@@ -32,12 +32,24 @@ class FlapDampingTest {
 
     assertEquals(
         "flap damping holds it for another 300 s, after 4 moves in 5 min",
-        damping.describeSuppression(START, FOUR));
+        damping.describeSuppression(START, FOUR).orElseThrow());
     assertEquals(
         "flap damping holds it for another 42 s, after 4 moves in 5 min",
-        damping.describeSuppression(after(seconds(258)), FOUR));
+        damping.describeSuppression(after(seconds(258)), FOUR).orElseThrow());
     assertFalse(damping.isSuppressed(after(seconds(300)), FOUR));
     assertEquals(Moment.NEVER, damping.wakeAt(after(seconds(300)), FOUR));
+  }
+
+  @Test
+  void plannedMoveAndTheNextOneNeitherCountNorResetTheCount() {
+    move(FOUR, 0, 0, 0);
+
+    damping.recordMove(START, FOUR, /* planned= */ true);
+    move(FOUR, 0);
+    assertFalse(damping.isSuppressed(START, FOUR));
+
+    move(FOUR, 0);
+    assertTrue(damping.isSuppressed(START, FOUR));
   }
 
   @Test
@@ -59,9 +71,7 @@ class FlapDampingTest {
     }
     Moment last = after(seconds(999));
     Duration longest = damping.wakeAt(last, FOUR).since(last);
-    assertTrue(
-        longest.compareTo(FOUR.suppressionTimeMax()) <= 0,
-        longest + " of " + FOUR.suppressionTimeMax());
+    assertTrue(longest.compareTo(Duration.ofMinutes(10)) <= 0, longest.toString());
     assertTrue(longest.compareTo(seconds(300)) > 0, longest.toString());
   }
 

@@ -19,6 +19,7 @@ import static heartbeat4j.sim.checks.Exemption.START_RETRY;
 import static heartbeat4j.sim.checks.Exemption.STOP_RETRY;
 
 import heartbeat4j.protocol.model.AdminSetting;
+import heartbeat4j.protocol.model.message.HealthPenalty;
 import heartbeat4j.protocol.model.message.HealthReport;
 import heartbeat4j.protocol.model.policy.Monitor;
 import heartbeat4j.protocol.model.resource.Group;
@@ -199,13 +200,19 @@ final class DocumentedWaits {
     world.databaseOf(group).flatMap(it -> it.findObstacle(up, online)).ifPresent(waits::add);
     addIf(waits, INITDEAD, !online.isEmpty() && online.stream().allMatch(this::awaitsInitdead));
     addIf(waits, START_RETRY, awaitsStartRetry(ties, owners, online));
-    addIf(waits, REQUIRED_CHECK, owners.stream().anyMatch(world.checks()::awaitsRequiredCheck));
+    addIf(
+        waits,
+        REQUIRED_CHECK,
+        online.stream().anyMatch(it -> world.checks().awaitsRequiredCheck(it, ties.moving())));
     // Only a node without peers keeps its addresses off an interface that is unhealthy.
     addIf(
         waits,
         Exemption.INTERFACE_RECOVERY,
         up.size() == 1 && world.checks().isInterfaceRecovering(up.getFirst(), group));
-    addIf(waits, SERVICE_CRASH, owners.stream().anyMatch(it -> awaitsMonitor(group, it)));
+    for (Machine owner : owners) {
+      boolean canMove = online.stream().anyMatch(it -> it != owner && isHealthyFor(ties, it));
+      addIf(waits, SERVICE_CRASH, awaitsMonitor(group, owner, canMove));
+    }
   }
 
   /** Such a daemon does not vote before it has fenced the silent node itself. */
@@ -298,8 +305,7 @@ final class DocumentedWaits {
   }
 
   /**
-   * A failed start is retried if no other node can take the group, a part of it runs, or flap
-   * damping holds it.
+   * A failed start is retried if no other node can take the group, or a part of it runs.
    *
    * @param online the owners that may take the group
    */
@@ -311,11 +317,7 @@ final class DocumentedWaits {
             .allMatch(it -> ties.includeAny(failedWithin(it, Verb.START, remembered)));
     return owners.stream()
         .filter(it -> ties.includeAny(failedWithin(it, Verb.START, RETRY)))
-        .anyMatch(
-            it ->
-                failedEverywhere
-                    || it.scripts().runsAny(ties.group().name())
-                    || world.verifier().flapHolds().mayHold(it, ties.moving()));
+        .anyMatch(it -> failedEverywhere || it.scripts().runsAny(ties.group().name()));
   }
 
   private boolean mayBePrimary(Machine machine, Group group) {
@@ -345,14 +347,31 @@ final class DocumentedWaits {
     return machine.scripts().groupsFailedSince(verb, world.now() - nanos);
   }
 
+  /** Whether the machine advertises no failure for the groups, and has not failed to start one. */
+  private boolean isHealthyFor(Ties ties, Machine machine) {
+    long remembered = HealthReport.FAILED_START_TIMEOUT.toNanos();
+    return !ties.includeAny(failedWithin(machine, Verb.START, remembered))
+        && world
+            .verifier()
+            .heartbeats()
+            .findSent(machine)
+            .map(it -> it.health().penalty())
+            .filter(
+                it ->
+                    ties.moving().stream()
+                        .allMatch(name -> it.penaltyFor(name) < HealthPenalty.UNHEALTHY))
+            .isPresent();
+  }
+
   /**
-   * A crashed service is restarted after {@code fall} failed checks; later if it keeps crashing.
-   * The checks can fail only once its status script works and is truthful.
+   * A crashed service is restarted after {@code fall} failed checks; later if it keeps crashing and
+   * its group cannot move. The checks can fail only once its status script works and is truthful.
    */
-  private boolean awaitsMonitor(Group group, Machine machine) {
+  private boolean awaitsMonitor(Group group, Machine machine, boolean canMove) {
     for (Monitor monitor : world.checks().rules().monitors()) {
       boolean exhausted = machine.scripts().crashCount(group.name()) > monitor.restarts();
-      long wait = monitor.interval().toNanos() * monitor.fall() + (exhausted ? RETRY : 0);
+      long wait =
+          monitor.interval().toNanos() * monitor.fall() + ((exhausted && !canMove) ? RETRY : 0);
       long since = world.now() - wait;
       boolean undetectable =
           world.hadUnreliableStatusSince(group.name(), since)

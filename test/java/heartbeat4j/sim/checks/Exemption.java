@@ -51,7 +51,9 @@ public enum Exemption {
       "A node that the record does not name counts as stale, even if it happens to have every"
           + " commit."),
   RECORD_WITHOUT_MAJORITY("No node becomes primary without a majority of the voters."),
-  SERVICE_CRASH("A monitored service has crashed | its failed checks, plus 60 s if it keeps"),
+  SERVICE_CRASH(
+      "A monitored service has crashed | its failed checks, plus 60 s if it keeps crashing and no"
+          + " other node is healthy"),
 
   // ---- outages to which the liveness bound does not apply ----
 

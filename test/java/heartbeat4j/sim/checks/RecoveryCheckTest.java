@@ -48,7 +48,7 @@ class RecoveryCheckTest {
   }
 
   @Test
-  void flappingGroupWhoseFailedStartIsNotRetriedIsAViolation() {
+  void flappingGroupThatStaysAfterAFailedStartIsAViolation() {
     assertViolation(
         "row PLAIN: web is still down",
         """
@@ -64,10 +64,28 @@ class RecoveryCheckTest {
                 > move web alice on alice
                 > run 1s
                 > fail web on bob start 1
+                > slow web on bob stop 2
                 > move web bob on alice
                 > run 1s
                 > expect-recovery
-                > run 50s
+                > pause alice
+                > pause bob
+                > run 40s
+                """);
+  }
+
+  @Test
+  void crashedServiceThatStaysAlthoughAPeerIsHealthyIsAViolation() {
+    assertViolation(
+        "row PLAIN: web is still down",
+        """
+                group alice web
+                monitor web 2 1 0
+                > start alice
+                > start bob
+                > run 5s
+                > die web on alice
+                > expect-recovery
                 > pause alice
                 > pause bob
                 > run 40s

@@ -60,7 +60,6 @@ public final class Verifier {
   private final VerdictCheck verdicts;
   private final OwnerReportCheck ownerReports;
   private final RepeatedMasterCheck repeatedMasters;
-  private final FlapHolds flapHolds;
   private final HeartbeatLog heartbeats = new HeartbeatLog();
   private final Exemptions exemptions = new Exemptions();
   private Consumer<Operation> observer = _ -> {};
@@ -69,7 +68,6 @@ public final class Verifier {
     this.world = world;
     this.reception = new Reception(world);
     this.heartbeat3 = new Heartbeat3Safety(world);
-    this.flapHolds = new FlapHolds(world);
     this.repeatedMasters = new RepeatedMasterCheck(world, reception);
     this.roles = new RoleNotificationSafety(world, repeatedMasters);
     this.outside = new OutsideWorld(world);
@@ -113,10 +111,6 @@ public final class Verifier {
 
   public HeartbeatLog heartbeats() {
     return heartbeats;
-  }
-
-  FlapHolds flapHolds() {
-    return flapHolds;
   }
 
   /** The check of the messages exchanged with a Heartbeat 3 peer. */
@@ -208,7 +202,6 @@ public final class Verifier {
       if (change instanceof StateChange.PeerDead dead) {
         stalls.onPeerDeclaredDead(machine, dead.node());
       } else if (change instanceof StateChange.OwnerChanged move) {
-        flapHolds.onMoved(machine, move.groups(), move.acquired());
         move.groups().forEach(it -> majority.onOwnershipChanged(machine, it));
       }
     }
@@ -229,7 +222,6 @@ public final class Verifier {
 
   public void onDaemonStarted(Machine machine) {
     heartbeats.onDaemonStarted(machine);
-    flapHolds.onDaemonStarted(machine);
     repeatedMasters.onDaemonStarted(machine);
     reception.onDaemonStarted(machine);
     history.onDaemonStarted(machine);

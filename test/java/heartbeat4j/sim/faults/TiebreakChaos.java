@@ -92,6 +92,8 @@ public final class TiebreakChaos {
 
   /** The time that flap damping adds to the liveness bound by delaying a failback. */
   public long extraLivenessNanos() {
-    return world.flaps().isOff() ? 0 : world.flaps().suppressionTimeMax().toNanos();
+    // The highest penalty halves this often before the hold ends.
+    int halfLives = Integer.numberOfTrailingZeros(FlapLimit.MOVES_MAX);
+    return world.flaps().isOff() ? 0 : halfLives * world.flaps().halfLife().toNanos();
   }
 }

@@ -60,13 +60,15 @@ public final class SimulatedChecks {
     begin();
   }
 
-  /** Whether a required check has not had the time for its first result, or to rise. */
-  public boolean awaitsRequiredCheck(Machine machine) {
+  /** Whether a required check of the groups has not had the time for a first result, or to rise. */
+  public boolean awaitsRequiredCheck(Machine machine, Set<GroupName> groups) {
     for (Check check : rules.checks()) {
       long recovered = recoveredAt.getOrDefault(new CheckKey(machine.index(), check.name()), 0L);
       long passesAt =
           Math.max(machine.generationStartedAt() + interval, recovered + interval * check.rise());
-      if (check.required() && world.now() <= passesAt) {
+      if (check.required()
+          && groups.stream().anyMatch(check::appliesTo)
+          && world.now() <= passesAt) {
         return true;
       }
     }

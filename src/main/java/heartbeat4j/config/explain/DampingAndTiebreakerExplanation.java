@@ -27,7 +27,7 @@ final class DampingAndTiebreakerExplanation {
         ? "flap_damping: off, groups may move any number of times"
         : "flap_damping: a group that moved %d times in %s is not moved automatically"
                 .formatted(flaps.moves(), formatDuration(flaps.period().toMillis()))
-            + " for a while, unless its node fails; manual moves still work";
+            + " for a while, unless it or its node fails; manual moves do not count";
   }
 
   private static List<String> describeTiebreaker(Configuration configuration) {

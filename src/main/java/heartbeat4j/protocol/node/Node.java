@@ -397,6 +397,12 @@ public final class Node implements ClusterView {
     if (membership.isCommunicationUp() && !condition.memberChange().isChanging()) {
       awaitedPeers.onClusterFormed();
     }
+    // Waiting initdead for a ping node is harmless only while a peer runs the groups.
+    if (membership.isCommunicationUp()
+        && !pingMonitor.haveAllRepliedOrDied()
+        && membership.peers().stream().noneMatch(it -> it.state().equals(Peer.ACTIVE))) {
+      pingMonitor.skipInitialTimeout();
+    }
     pingMonitor.updateAllRepliedOrDied();
     ownership.evaluate(mayJoin());
     roleNotifier.notifyChanges(ownership.isLeaving() && !ownership.phase().isRejoining());

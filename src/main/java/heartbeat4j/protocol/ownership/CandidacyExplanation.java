@@ -59,8 +59,7 @@ record CandidacyExplanation(
                   : "",
               context.health().describeLocalProblems(candidacy.claim()),
               describeBarredPeers(),
-              describeBlockingVotes(now),
-              placement.preemption().dampingMessage(now));
+              describeBlockingVotes(now));
       case OWNING -> placement.preemption().describeReasonToStay(now);
       case ASKING ->
           Formats.joinClauses(

@@ -28,31 +28,11 @@ final class OwnershipLog implements ClaimListener {
   private final Electorate electorate;
   private final Outbox outbox;
 
-  /** The peer that held the bundle last; no decision depends on it. */
-  private Optional<PeerOwnershipState> previousHolder = Optional.empty();
-
   OwnershipLog(ClaimState claim, BundlePlacement placement, Electorate electorate, Outbox outbox) {
     this.placement = placement;
     this.claim = claim;
     this.electorate = electorate;
     this.outbox = outbox;
-  }
-
-  /** Remembers the peer that holds the bundle, since its report is discarded when it fails. */
-  @Override
-  public void onPossiblyRunningOnPeer(Moment now) {
-    if (previousHolder.isPresent() && mayPeerRunBundle(now, previousHolder.get())) {
-      return;
-    }
-    for (PeerOwnershipState member : electorate.peers()) {
-      if (mayPeerRunBundle(now, member)) {
-        previousHolder = Optional.of(member);
-      }
-    }
-  }
-
-  private boolean mayPeerRunBundle(Moment now, PeerOwnershipState member) {
-    return member.stance(now, claim.name()).mayBeRunning();
   }
 
   @Override
@@ -65,10 +45,9 @@ final class OwnershipLog implements ClaimListener {
     logDecision("Taking " + claim.bundle(), detail);
     recordOwnerChange(
         /* acquired= */ true,
-        previousHolder.map(PeerOwnershipState::name),
+        placement.previousHolder().map(PeerOwnershipState::name),
         acquisitionReason(now, handover),
         detail);
-    previousHolder = Optional.empty();
   }
 
   private String describeAcquisition(Moment now, Transition transition) {
@@ -111,10 +90,10 @@ final class OwnershipLog implements ClaimListener {
     if (handover.isPresent()) {
       return handover.get().manual() ? OwnershipReason.OPERATOR : OwnershipReason.HANDOVER;
     }
-    if (previousHolder.isEmpty()) {
+    if (placement.previousHolder().isEmpty()) {
       return OwnershipReason.UNOWNED;
     }
-    PeerOwnershipState owner = previousHolder.get();
+    PeerOwnershipState owner = placement.previousHolder().get();
     if (owner.hasShutDown() || owner.peer().hasShutDownCleanly()) {
       return OwnershipReason.SHUTDOWN;
     }

@@ -6,13 +6,12 @@ import heartbeat4j.protocol.model.message.HealthReport;
 import heartbeat4j.protocol.model.message.OwnershipReport.Handover;
 import heartbeat4j.protocol.model.message.OwnershipReport.Stance;
 import heartbeat4j.protocol.model.status.Status;
-import heartbeat4j.protocol.resources.GroupRunner;
 import heartbeat4j.protocol.safety.voting.Bundle;
 import heartbeat4j.protocol.safety.voting.ClaimState;
 import heartbeat4j.protocol.safety.voting.Electorate;
+import heartbeat4j.protocol.safety.voting.PeerOwnershipState;
 import heartbeat4j.protocol.safety.voting.PlacementAdvisor;
 import heartbeat4j.protocol.safety.voting.Voting;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -28,8 +27,8 @@ public class BundlePlacement implements PlacementAdvisor {
   private final RequestSchedule schedule;
   private final Preemption preemption;
 
-  /** Set for good once any node may have run the bundle; its first acquisition is not a move. */
-  private boolean everOwned;
+  /** The peer that held the bundle last; cleared when this node acquires it. */
+  private Optional<PeerOwnershipState> previousHolder = Optional.empty();
 
   /** Applies in the stance FOUND: when the manual move that brought the bundle here ends. */
   private Optional<Moment> inheritedMoveEnd = Optional.empty();
@@ -74,17 +73,15 @@ public class BundlePlacement implements PlacementAdvisor {
     return move.map(this::beginMove).orElseGet(Advice.Keep::new);
   }
 
+  /** Nothing defers this move. The group cannot bounce, because this node becomes ineligible. */
   private Optional<Move> chooseMoveAfterFailedStart(Moment now) {
-    if (preemption.isFlapDamped(now)) {
-      return Optional.empty();
-    }
     String detail = "group %s failed to start on this node".formatted(claim.failedGroupNames());
     return successor(now).map(to -> new Move(to, MoveReason.FAILED_START, detail));
   }
 
   /** Turns a move that is due into advice. */
   protected Advice beginMove(Move move) {
-    return move.reason() == MoveReason.FAILED_START
+    return claim.hasFailedGroup()
         ? new Advice.LeaveToOthers()
         : new Advice.HandOver(move.to(), move.reason().toOwnershipReason(), move.detail());
   }
@@ -104,14 +101,13 @@ public class BundlePlacement implements PlacementAdvisor {
 
   @Override
   public boolean shouldRetryFailedStart(Moment now) {
-    boolean peerEligible = voting.eligibility().isAnyPeerEligible(now, claim);
-    Duration wait = peerEligible ? HealthReport.FAILED_START_TIMEOUT : GroupRunner.RETRY;
     // The bundle was left to the peers, but none of them has it or can take it any more.
-    boolean abandoned = !peerEligible && !electorate.isHeldByPeer(now, claim.name());
+    boolean abandoned =
+        !voting.eligibility().isAnyPeerEligible(now, claim)
+            && !electorate.isHeldByPeer(now, claim.name());
     return abandoned
-        || now.hasReached(claim.stanceEnteredAt().plus(wait))
-        || electorate.incomingHandover(claim.name()).filter(Handover::manual).isPresent()
-        || !voting.eligibility().isAnyAllowedPeerPresent(claim);
+        || now.hasReached(failedStartExpiresAt())
+        || electorate.incomingHandover(claim.name()).filter(Handover::manual).isPresent();
   }
 
   @Override
@@ -125,7 +121,7 @@ public class BundlePlacement implements PlacementAdvisor {
     Moment due =
         switch (claim.stance()) {
           case IDLE -> nextRequestAt(now);
-          case UNFIT -> nextRetryAt(now);
+          case UNFIT -> failedStartExpiresAt();
           case ASKING, FOUND, OWNING, RELEASING -> Moment.NEVER;
         };
     return Moment.earlier(due, preemption.wakeAt(now));
@@ -141,38 +137,54 @@ public class BundlePlacement implements PlacementAdvisor {
     return now.hasReached(due) ? Moment.NEVER : due;
   }
 
-  private Moment nextRetryAt(Moment now) {
-    Moment retry = claim.stanceEnteredAt().plus(GroupRunner.RETRY);
-    return now.hasReached(retry)
-        ? claim.stanceEnteredAt().plus(HealthReport.FAILED_START_TIMEOUT)
-        : retry;
+  private Moment failedStartExpiresAt() {
+    return claim.stanceEnteredAt().plus(HealthReport.FAILED_START_TIMEOUT);
   }
 
   // ---- notifications ----
 
   @Override
   public void beginEvaluation(Moment now, boolean mayRunOnPeer) {
-    everOwned |= mayRunOnPeer;
     schedule.trackUnownedTime(now, mayRunOnPeer);
+    if (mayRunOnPeer && previousHolder.filter(it -> mayRunBundle(now, it)).isEmpty()) {
+      // Remembered now, because the peer's report is discarded when it fails.
+      for (PeerOwnershipState member : electorate.peers()) {
+        previousHolder = mayRunBundle(now, member) ? Optional.of(member) : previousHolder;
+      }
+    }
+  }
+
+  private boolean mayRunBundle(Moment now, PeerOwnershipState member) {
+    return member.stance(now, claim.name()).mayBeRunning();
   }
 
   @Override
   public void onStanceChanged(Moment now, Stance previous) {
     boolean owns = claim.stance() == Stance.OWNING;
-    if (everOwned && (owns || previous == Stance.OWNING)) {
-      preemption.recordMove(now);
+    if (previous == Stance.OWNING || (owns && previous == Stance.RELEASING)) {
+      preemption.recordMove(now, isPlannedMove(electorate.self(), claim.handover()));
+    } else if (owns && previousHolder.isPresent()) {
+      NodeName from = previousHolder.get().name();
+      preemption.recordMove(now, isPlannedMove(from, electorate.incomingHandover(claim.name())));
+      previousHolder = Optional.empty();
     }
-    everOwned |= owns;
     if (!owns) {
       preemption.onOwnershipEnded();
     } else if (previous == Stance.RELEASING) {
       preemption.onStopFailed(now);
     } else if (inheritedMoveEnd.isPresent()) {
-      preemption.resumeManualMove(now, inheritedMoveEnd.get());
+      preemption.holdForManualMove(now, inheritedMoveEnd.get());
     } else {
       preemption.onAcquired(now, electorate.incomingHandover(claim.name()));
     }
     inheritedMoveEnd = Optional.empty();
+  }
+
+  /** Whether an operator has caused the move. Heartbeat 3's protocol does not reveal that. */
+  private boolean isPlannedMove(NodeName from, Optional<Handover> handover) {
+    return !electorate.hasLegacyPeer()
+        && (handover.filter(Handover::manual).isPresent()
+            || voting.eligibility().isWithdrawnByOperator(from, claim, handover.isPresent()));
   }
 
   @Override
@@ -219,6 +231,10 @@ public class BundlePlacement implements PlacementAdvisor {
                 ranking
                     .chooseOwner(now, claim, preemption::noFailbackReason)
                     .map(Placement.Verdict::toWanted));
+  }
+
+  public Optional<PeerOwnershipState> previousHolder() {
+    return previousHolder;
   }
 
   public Preemption preemption() {

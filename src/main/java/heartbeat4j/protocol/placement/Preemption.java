@@ -52,24 +52,22 @@ public final class Preemption {
   }
 
   /** Records a move to or from this node, for flap damping. */
-  void recordMove(Moment now) {
-    damping.recordMove(now, electorate.policy().flaps());
+  void recordMove(Moment now, boolean planned) {
+    damping.recordMove(now, electorate.policy().flaps(), planned);
   }
 
   /** This node now owns the group, possibly through a handover. */
   public void onAcquired(Moment now, Optional<Handover> handover) {
     awaitingFirstStart = handover.isPresent();
-    boolean manual = handover.filter(Handover::manual).isPresent();
-    if (manual) {
+    toleratedAdvantage = 0;
+    if (handover.filter(Handover::manual).isPresent()) {
       Duration limit = handover.orElseThrow().left();
-      manualPlacement.holdUntil(limit.isPositive() ? now.plus(limit) : Moment.NEVER);
+      holdForManualMove(now, limit.isPositive() ? now.plus(limit) : Moment.NEVER);
     }
-    toleratedAdvantage = manual ? bestPeerHealthAdvantage(now) : 0;
-    wasUnhealthy = health.isUnhealthyWithoutColocation(claim);
   }
 
-  /** This node owns the group again, under a manual move that precedes a restart. */
-  void resumeManualMove(Moment now, Moment moveEnd) {
+  /** This node owns the group through a manual move, which may precede a restart. */
+  void holdForManualMove(Moment now, Moment moveEnd) {
     awaitingFirstStart = true;
     manualPlacement.holdUntil(moveEnd);
     toleratedAdvantage = bestPeerHealthAdvantage(now);
@@ -118,8 +116,7 @@ public final class Preemption {
         : Optional.of(Placement.noFailbackReason(electorate.policy().failback(), owner));
   }
 
-  /** The flap damping message; may be empty. */
-  public String dampingMessage(Moment now) {
+  private Optional<String> dampingReason(Moment now) {
     return damping.describeSuppression(now, electorate.policy().flaps());
   }
 
@@ -147,9 +144,9 @@ public final class Preemption {
     String previousDeferral = deferralReason;
     deferralReason = "";
     int advantage = bestPeerHealthAdvantage(now);
-    // A manual move does not override a required check.
+    // A manual move overrides neither a required check nor a service that is down.
     toleratedAdvantage =
-        electorate.failsRequiredCheck(electorate.self(), claim)
+        (electorate.failsRequiredCheck(electorate.self(), claim) || claim.hasFailedService())
             ? 0
             : Math.min(toleratedAdvantage, advantage);
     endToleranceOnNewFailure();
@@ -186,19 +183,22 @@ public final class Preemption {
 
   private Optional<Move> evaluateHealthMove(Moment now, int advantage) {
     NodeName other = ranking.bestEligiblePeer(now, claim).orElseThrow();
+    String detail = health.describeHealthMove(other, claim);
+    Optional<String> pingObstacle = health.pingObstacle(other, MoveReason.HEALTH);
+    if (advantage == HealthPenalty.UNHEALTHY && claim.hasFailedService()) {
+      // Any live node is better. As after a failed start, ipfail must not return the group.
+      deferralReason = health.notReadyReason(now, other, claim).orElse("");
+      MoveReason reason = pingObstacle.isPresent() ? MoveReason.FAILED_START : MoveReason.HEALTH;
+      return Optional.of(new Move(other, reason, detail));
+    }
     // Leaving an unhealthy node is mandatory, so flap damping does not apply.
-    String dampingReason =
-        advantage == HealthPenalty.UNHEALTHY
-            ? ""
-            : damping.describeSuppression(now, electorate.policy().flaps());
     deferralReason =
-        dampingReason.isEmpty()
-            ? health
-                .unknownHealthReason(now, other)
-                .or(() -> health.pingObstacle(other, MoveReason.HEALTH))
-                .orElse("")
-            : dampingReason;
-    return Optional.of(new Move(other, MoveReason.HEALTH, health.describeHealthMove(other, claim)));
+        dampingReason(now)
+            .filter(_ -> advantage != HealthPenalty.UNHEALTHY)
+            .or(() -> health.unknownHealthReason(now, other))
+            .or(() -> pingObstacle)
+            .orElse("");
+    return Optional.of(new Move(other, MoveReason.HEALTH, detail));
   }
 
   /** Failback is optional: it waits while the group is flapping or the target is no better. */
@@ -217,22 +217,19 @@ public final class Preemption {
       return Optional.empty();
     }
     NodeName to = failbackTarget.get();
-    String dampingReason = damping.describeSuppression(now, electorate.policy().flaps());
     deferralReason =
-        dampingReason.isEmpty()
-            ? health
-                .optionalMoveObstacle(now, to)
-                .or(() -> health.pingObstacle(to, MoveReason.FAILBACK))
-                .or(() -> outdatedTargetReason(to))
-                .or(() -> findReasonTargetCannotStart(now, to))
-                .or(() -> findReasonStartWouldBeDelayed(now))
-                .or(
-                    () ->
-                        manualPlacement.isExpired()
-                            ? Optional.empty()
-                            : failbackDeferralReason(now, to))
-                .orElse("")
-            : dampingReason;
+        dampingReason(now)
+            .or(() -> health.optionalMoveObstacle(now, to))
+            .or(() -> health.pingObstacle(to, MoveReason.FAILBACK))
+            .or(() -> outdatedTargetReason(to))
+            .or(() -> findReasonTargetCannotStart(now, to))
+            .or(() -> findReasonStartWouldBeDelayed(now))
+            .or(
+                () ->
+                    manualPlacement.isExpired()
+                        ? Optional.empty()
+                        : failbackDeferralReason(now, to))
+            .orElse("");
     return Optional.of(
         new Move(
             to,
@@ -298,9 +295,7 @@ public final class Preemption {
 
   /** Why the group does not move to the node now, whatever favours the move. */
   Optional<String> moveDeferralReason(Moment now, NodeName to) {
-    return isFlapDamped(now)
-        ? Optional.of(damping.describeSuppression(now, electorate.policy().flaps()))
-        : health.notReadyReason(now, to, claim);
+    return dampingReason(now).or(() -> health.notReadyReason(now, to, claim));
   }
 
   public boolean isFlapDamped(Moment now) {
@@ -321,9 +316,8 @@ public final class Preemption {
 
   /** Why the group stays here, for status output; may be empty. */
   public String describeReasonToStay(Moment now) {
-    String dampingReason = damping.describeSuppression(now, electorate.policy().flaps());
     String problems = health.describeLocalProblems(claim);
-    String reason = dampingReason.isEmpty() ? deferralReason : dampingReason;
+    String reason = dampingReason(now).orElse(deferralReason);
     if (problems.isEmpty() || !reason.isEmpty()) {
       return problems.isEmpty() ? reason : problems + "; " + reason;
     }

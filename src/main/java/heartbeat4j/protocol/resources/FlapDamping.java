@@ -6,6 +6,7 @@ import heartbeat4j.protocol.model.policy.FlapLimit;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Optional;
 
 /**
  * Suppresses the optional moves of a group that has moved too often. Each move adds one to its
@@ -19,11 +20,18 @@ public final class FlapDamping {
   private double penalty;
   private Moment penaltyAt = Moment.LONG_AGO;
   private Moment suppressedUntil = Moment.LONG_AGO;
-  private int moveCount;
 
-  /** Records a move of the group to or from this node, whatever its cause. */
-  public void recordMove(Moment now, FlapLimit limit) {
-    if (limit.isOff()) {
+  /** Set by an operator's move; cleared by the next move that no operator has caused. */
+  private boolean lastMovePlanned;
+
+  /**
+   * Records a move of the group to or from this node. An operator's move does not count, nor does
+   * the move after it, which usually brings the group back.
+   */
+  public void recordMove(Moment now, FlapLimit limit, boolean planned) {
+    boolean counts = !planned && !lastMovePlanned;
+    lastMovePlanned = planned;
+    if (limit.isOff() || !counts) {
       return;
     }
     moves.addLast(now);
@@ -34,7 +42,6 @@ public final class FlapDamping {
     penalty = Math.min(decayedPenalty(now, limit) + 1, FlapLimit.MOVES_MAX);
     penaltyAt = now;
     if (moves.size() >= limit.moves() || isSuppressed(now, limit)) {
-      moveCount = moves.size();
       suppressedUntil = now.plus(suppressionDuration(limit));
     }
   }
@@ -62,12 +69,13 @@ public final class FlapDamping {
   }
 
   /** The explanation for operators; empty while the group is not held. */
-  public String describeSuppression(Moment now, FlapLimit limit) {
+  public Optional<String> describeSuppression(Moment now, FlapLimit limit) {
     if (!isSuppressed(now, limit)) {
-      return "";
+      return Optional.empty();
     }
     long seconds = suppressedUntil.since(now).plusMillis(999).toSeconds();
-    return "flap damping holds it for another %d s, after %d moves in %s"
-        .formatted(seconds, moveCount, Formats.minutesOrSeconds(limit.period()));
+    return Optional.of(
+        "flap damping holds it for another %d s, after %d moves in %s"
+            .formatted(seconds, moves.size(), Formats.minutesOrSeconds(limit.period())));
   }
 }

@@ -400,6 +400,10 @@ final class MonitoredService {
     return !healthy && areRestartsExhausted();
   }
 
+  boolean isDownWithoutRestarts() {
+    return down && isUnhealthy();
+  }
+
   /** Whether its last check has failed, or a restart has already failed to repair it. */
   boolean hasUnresolvedFailure() {
     return down || unsuccessfulRestarts > 1;

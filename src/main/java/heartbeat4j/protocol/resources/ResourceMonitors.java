@@ -304,6 +304,10 @@ final class ResourceMonitors {
     return condition;
   }
 
+  boolean hasFailedService() {
+    return services.stream().anyMatch(MonitoredService::isDownWithoutRestarts);
+  }
+
   /** See {@link MonitoredService#awaitsConfirmation}. */
   boolean awaitsConfirmation() {
     return services.stream().anyMatch(MonitoredService::awaitsConfirmation);

@@ -744,6 +744,10 @@ public final class ResourceTable implements LocalResources {
     return isInState(name, GroupState.FAILED);
   }
 
+  public boolean hasFailedService(GroupName name) {
+    return findRunner(name).filter(it -> it.monitors().hasFailedService()).isPresent();
+  }
+
   public boolean isRunning(GroupName name) {
     return isInState(name, GroupState.RUNNING);
   }

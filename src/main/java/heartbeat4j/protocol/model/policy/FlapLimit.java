@@ -33,9 +33,4 @@ public record FlapLimit(int moves, Duration period) {
   public Duration halfLife() {
     return Durations.divide(period, 2);
   }
-
-  /** The longest time for which a group is held after its last move. */
-  public Duration suppressionTimeMax() {
-    return Durations.multiply(halfLife(), Integer.numberOfTrailingZeros(MOVES_MAX));
-  }
 }

@@ -226,11 +226,8 @@ public final class Candidacy {
     // The report of a silent peer may precede the reload that has merged or renamed the parts.
     boolean mayRunOnPeer =
         bundle().parts().stream().anyMatch(it -> electorate.mayBeRunningOnPeer(now, it));
-    if (mayRunOnPeer) {
-      listener.onPossiblyRunningOnPeer(now);
-      if (stance() == Stance.IDLE && electorate.isHeldByPeer(now, name())) {
-        bundle().groups().forEach(it -> resources.recordHeldByPeer(it.name()));
-      }
+    if (mayRunOnPeer && stance() == Stance.IDLE && electorate.isHeldByPeer(now, name())) {
+      bundle().groups().forEach(it -> resources.recordHeldByPeer(it.name()));
     }
     placement.beginEvaluation(now, mayRunOnPeer);
     contested = isAlsoReportedByPeer(now);

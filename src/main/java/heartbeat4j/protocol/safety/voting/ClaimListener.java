@@ -11,9 +11,6 @@ import java.util.Optional;
  * it.
  */
 public interface ClaimListener {
-  /** Called in each evaluation in which a peer may run the bundle. */
-  void onPossiblyRunningOnPeer(Moment now);
-
   void onAcquiring(Moment now, Transition transition);
 
   void onReleasing(Optional<Handover> to, OwnershipReason reason, String detail);

@@ -125,6 +125,11 @@ public final class ClaimState {
     return bundle.anyGroupMatches(resources::hasStartFailed);
   }
 
+  /** Whether a service is down here, and its monitor has no restart left. */
+  public boolean hasFailedService() {
+    return bundle.anyGroupMatches(resources::hasFailedService);
+  }
+
   /** The names of the groups that have failed here, for messages. */
   public String failedGroupNames() {
     return bundle.groupNames().stream()

@@ -124,11 +124,14 @@ public record Eligibility(Electorate electorate, AdminRules admin, WatchdogGuard
         || (handover.manual() && onlyPeerIfReady(now, claim).equals(Optional.of(handover.to())));
   }
 
-  /** Whether a live peer is an allowed owner, even if it is not eligible yet. */
-  public boolean isAnyAllowedPeerPresent(ClaimState claim) {
-    return claim.bundle().order().stream()
-        .filter(node -> !node.equals(electorate.self()))
-        .anyMatch(node -> electorate.peer(node).isLiveMember());
+  /** Whether the node is in standby, has shut down, or hands the bundle over as it shuts down. */
+  public boolean isWithdrawnByOperator(NodeName node, ClaimState claim, boolean handsOver) {
+    Optional<PeerOwnershipState> peer = electorate.findPeer(node);
+    boolean stopping =
+        peer.flatMap(PeerOwnershipState::ownershipReport).filter(it -> !it.ready()).isPresent();
+    return admin.exclusionReason(node, claim).isPresent()
+        || peer.filter(PeerOwnershipState::hasShutDown).isPresent()
+        || (handsOver && stopping && !watchdog.lacksWatchdog(peer));
   }
 
   /** Whether any peer could take the bundle now. */
