@@ -95,6 +95,10 @@ public final class Campaign {
     return coverage;
   }
 
+  Exemptions exemptions() {
+    return exemptions;
+  }
+
   private void add(Simulation.Report report) {
     seeds++;
     restarts += report.restarts();

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.SkippedTests;
 import heartbeat4j.sim.checks.Coverage;
+import heartbeat4j.sim.checks.Exemptions;
 import heartbeat4j.sim.sabotage.Sabotage;
 import heartbeat4j.sim.trace.ModelStep;
 import heartbeat4j.sim.world.Row;
@@ -30,6 +31,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(value = 30, unit = TimeUnit.MINUTES) // its methods share the CPUs
 @Tag("slow")
 class SimulationTest {
+  /**
+   * The share of the outage time that the waits may excuse in the fixed seeds of all kinds. Lower
+   * it when you remove a wait.
+   */
+  private static final double EXCUSED_PERCENT_MAX = 73.5;
+
   @Test
   @Tag(SkippedTests.ON_REQUEST)
   @EnabledIfSystemProperty(named = "sim.seed", matches = "-?\\d+")
@@ -96,6 +103,7 @@ class SimulationTest {
             .anyMatch(it -> it.modelSteps().containsKey(ModelStep.VOTE_WITHHELD)),
         "no vote was withheld");
     assertNothingExempt(campaign);
+    assertExcusedAtMost(EXCUSED_PERCENT_MAX, campaign.exemptions());
   }
 
   @Test
@@ -118,6 +126,14 @@ class SimulationTest {
 
   static boolean newSeedsRequested() {
     return Long.getLong("sim.count") != null || Long.getLong("sim.seconds") != null;
+  }
+
+  private static void assertExcusedAtMost(double percent, Exemptions exemptions) {
+    List<String> shares = exemptions.describe();
+    System.out.println("simulator: " + shares.getFirst());
+    assertTrue(
+        exemptions.excusedPercent() <= percent,
+        () -> "the limit is %s %%, but %s".formatted(percent, String.join("\n", shares)));
   }
 
   private static void assertNothingExempt(Campaign campaign) {

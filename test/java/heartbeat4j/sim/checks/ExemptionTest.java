@@ -60,6 +60,7 @@ class ExemptionTest {
     campaign.add(first);
     campaign.add(second);
 
+    assertEquals(80.0, campaign.excusedPercent());
     assertEquals(
         List.of(
             "the waits excused 80.0 % of 10 s of outage",

@@ -55,6 +55,11 @@ public final class Exemptions {
     other.soleNanos.forEach((wait, nanos) -> soleNanos.merge(wait, nanos, Long::sum));
   }
 
+  /** The share of the outage time that the waits have excused. */
+  public double excusedPercent() {
+    return 100.0 * excusedNanos / Math.max(1, outageNanos);
+  }
+
   /** The total, and one line for each exemption. */
   public List<String> describe() {
     List<String> lines = new ArrayList<>();
