@@ -35,10 +35,21 @@ class PostgresqlFormatsTest {
   @TempDir Path directory;
 
   @Test
+  void managedBlockIsFoundInAFileWithWindowsLineEnds() throws IOException {
+    List<String> nodes = List.of("192.0.2.1");
+    String rules = AccessRules.withManagedBlock("local all all peer\n", nodes, false);
+
+    String converted = AccessRules.withManagedBlock(rules.replace("\n", "\r\n"), nodes, false);
+
+    assertEquals(rules, converted.replace("\r", ""));
+  }
+
+  @Test
   void operatorsValueInCapitalsIsNotTakenForAManagedOne() {
     Path auto = Path.of("/data", PostgresqlConfig.AUTO_FILE);
 
-    assertTrue(new PostgresqlConfig.Assignment("hot_standby", "ON", auto).isMarked());
+    assertTrue(new PostgresqlConfig.Assignment("hot_standby", "oN", auto).isMarked());
+    assertFalse(new PostgresqlConfig.Assignment("hot_standby", "ON", auto).isMarked());
     assertFalse(new PostgresqlConfig.Assignment("hot_standby_feedback", "ON", auto).isMarked());
     assertFalse(new PostgresqlConfig.Assignment("max_wal_size", "+512MB", auto).isMarked());
   }

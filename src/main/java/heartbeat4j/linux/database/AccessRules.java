@@ -13,7 +13,7 @@ final class AccessRules {
   private static final String BEGIN = "# BEGIN heartbeat; changes in this block are overwritten.\n";
   private static final String END = "# END heartbeat\n";
   private static final Pattern BLOCK =
-      Pattern.compile(Pattern.quote(BEGIN) + ".*?" + Pattern.quote(END), Pattern.DOTALL);
+      Pattern.compile("(?s)%s.*?%s\\r?\\n".formatted(BEGIN.strip(), END.strip()));
   private static final Pattern NODE =
       Pattern.compile("(?m)^host replication,postgres " + ROLE + " (\\S+)/[0-9]+ scram-sha-256$");
 
@@ -36,14 +36,14 @@ final class AccessRules {
       throws IOException {
     String operators = BLOCK.matcher(rules).replaceAll("");
     // Turning ssl off by mistake must not end the encryption.
-    boolean usesTls = ssl || rules.contains(TLS_ONLY.formatted("all"));
+    boolean usesTls = ssl || rules.contains(TLS_ONLY.formatted("all").strip());
     StringBuilder text = new StringBuilder(BEGIN).append(encryptionRules(operators, usesTls));
     for (String address : addresses.stream().distinct().toList()) {
       text.append("host replication,postgres %s %s scram-sha-256\n".formatted(ROLE, host(address)));
     }
     text.append("host replication,all %s all reject\n".formatted(ROLE));
     text.append("local replication,all %s reject\n".formatted(ROLE));
-    int start = Math.max(0, rules.indexOf(BEGIN));
+    int start = Math.max(0, rules.indexOf(BEGIN.strip()));
     return operators.substring(0, start) + text + END + operators.substring(start);
   }
 

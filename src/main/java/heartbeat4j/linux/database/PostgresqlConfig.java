@@ -47,7 +47,7 @@ record PostgresqlConfig(
    */
   private static final Pattern MARKED =
       Pattern.compile(
-          "(wal_log_hints|hot_standby)=ON|wal_level=REPLICA|wal_keep_size=\\+\\d+MB"
+          "(wal_log_hints|hot_standby)=oN|wal_level=rEPLICA|wal_keep_size=\\+\\d+MB"
               + "|(listen_addresses|wal_(sender|receiver)_timeout|max_\\w+)=[\\w*]+ ");
 
   /** One line of a file; the name is in lower case, and the value has no quotation marks. */
@@ -62,7 +62,10 @@ record PostgresqlConfig(
     }
 
     Assignment markedIn(Path auto) {
-      String marked = value.matches("on|replica") ? value.toUpperCase(Locale.ROOT) : value + " ";
+      String marked =
+          value.matches("on|replica")
+              ? value.charAt(0) + value.substring(1).toUpperCase(Locale.ROOT)
+              : value + " ";
       return new Assignment(name, value.startsWith("+") ? value : marked, auto);
     }
   }
