@@ -59,7 +59,7 @@ class TidyTest {
           + " Libc LinkFailures NftProcess ProbeRunner ResourceStatus ScriptRun SqlProbe StatusText"
           + " ControlData DataRewind ServerControl WalDirectory"
           // The directives of configuration files.
-          + " ClusterFiles KeepalivedImport ServerPoolReader"
+          + " AccessRules ClusterFiles KeepalivedImport ServerPoolReader"
           // Fixed markers in a file, a stream or a field, which writer and reader share.
           + " CreationCheck Heartbeat3Notes KeyRotation PeerVersion ProcessTransport ScriptText"
           + " PsqlSession ResourceAdapters SecretValues StrayChecks"

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.replication.model.DatabaseState;
 import heartbeat4j.protocol.replication.model.DatabaseState.Activity;
 import heartbeat4j.protocol.replication.model.DriverOperation;
@@ -18,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** The managed files follow the operator's, on real servers. */
@@ -28,7 +30,7 @@ class DerivedFilesIT extends ServerPair {
     alice.configure("wal_sender_timeout = 40s\n");
     alice.sql("ALTER SYSTEM SET wal_retrieve_retry_interval = '2s'");
     awaitSetting(alice, "wal_sender_timeout", "40s");
-    writeManagedFiles(alice, false);
+    writeManagedFiles(alice);
     reload(alice);
 
     awaitSetting(alice, "wal_receiver_timeout", "41s");
@@ -68,12 +70,12 @@ class DerivedFilesIT extends ServerPair {
   @Test
   void filesThatAreRightAreNeitherWrittenNorReloaded() throws IOException {
     Files.writeString(file(alice, "zzz.conf"), "hot_standby = off\nwal_keep_size = 1\n");
-    writeManagedFiles(alice, false);
+    writeManagedFiles(alice);
     alice.configure("work_mem = 7MB\n");
     List<PathStamp> stamps = new ArrayList<>(alice.cluster().config().stamps());
     stamps.add(PathStamp.of(alice.cluster().rulesFile()));
 
-    writeManagedFiles(alice, false);
+    writeManagedFiles(alice);
 
     assertFalse(new DerivedFiles(alice.cluster()).update());
     assertTrue(PathStamp.areCurrent(stamps));
@@ -106,7 +108,11 @@ class DerivedFilesIT extends ServerPair {
     bob.configure("max_wal_senders = 13\n");
     awaitTrue("it gives way", () -> limit(bob, "max_wal_senders") == 13);
     assertEquals(70, limit(bob, "max_connections"));
-    writeManagedFiles(bob, true);
+    new SettingsChange(
+            bob.instance,
+            new DatabaseDriver.Cluster(NodeName.of("bob"), List.of(), Optional.empty()))
+        .dropInheritedLimits();
+    writeManagedFiles(bob);
     assertEquals(50, limit(bob, "max_connections"));
     assertFalse(Files.exists(file(bob, ManagedSettings.LIMITS)));
   }
@@ -161,7 +167,7 @@ class DerivedFilesIT extends ServerPair {
     Path config = alice.instance.configDirectory();
     shell("mount --bind -o ro " + config + " " + config);
     try {
-      assertThrows(IOException.class, () -> writeManagedFiles(alice, false));
+      assertThrows(IOException.class, () -> writeManagedFiles(alice));
       restart(alice);
       assertContains("wal_sender_timeout", note(alice, Kind.SETTING_OVERRIDDEN));
     } finally {
@@ -190,9 +196,9 @@ class DerivedFilesIT extends ServerPair {
     node.await(Activity.READY);
   }
 
-  private static void writeManagedFiles(PostgresqlNode node, boolean restarts) throws IOException {
+  private static void writeManagedFiles(PostgresqlNode node) throws IOException {
     List<String> addresses = AccessRules.addressesIn(Files.readString(node.cluster().rulesFile()));
-    node.setup.writeManagedFiles(addresses, Duration.ofSeconds(6), restarts);
+    node.setup.writeManagedFiles(addresses, Duration.ofSeconds(6));
   }
 
   private static long limit(PostgresqlNode node, String name) throws IOException {

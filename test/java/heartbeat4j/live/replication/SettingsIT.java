@@ -168,6 +168,54 @@ class SettingsIT extends SharedDatabaseLab {
     assertNotEquals(started, startTimes());
   }
 
+  @Test
+  @Order(9)
+  void valueThatOnlyThePrimarysDataRejectsCausesNoFailover() {
+    set(cluster.alice, "wal_level", "logical");
+    set(cluster.alice, "max_prepared_transactions", "5");
+    assertOutput(cluster.alice, RESTART, 0, "OK: 3 of 3");
+    localSql(cluster.alice, "select pg_create_logical_replication_slot('feed', 'pgoutput')");
+    localSql(cluster.alice, "begin; create table held (); prepare transaction 'held'");
+
+    assertRejected("postgresql.conf", "wal_level = replica", "too low for its logical");
+    assertRejected("postgresql.conf", "max_replication_slots = 0", "too low for its replication");
+    set(cluster.bob, "max_prepared_transactions", "0");
+    assertOutput(cluster.bob, RESTART, 1, "alice: max_prepared_transactions = 0", "former files");
+
+    localSql(cluster.alice, "rollback prepared 'held'");
+    localSql(cluster.alice, "select pg_drop_replication_slot('feed')");
+    assertOutput(cluster.bob, RESTART, 0, "OK: 3 of 3");
+    assertShown("max_prepared_transactions", "0");
+    assertNoFailover();
+  }
+
+  @Test
+  @Order(10)
+  void ruleThatRefusesTheReplicasIsNotApplied() {
+    inConfig(cluster.alice, "sed -i '1i host replication all 0.0.0.0/0 reject' pg_hba.conf");
+
+    assertOutput(cluster.alice, APPLY, 1, "pg_hba.conf line 1 refuses the replicas");
+
+    awaitOutput(cluster.carol, "ha status", "no replica could connect to alice");
+    inConfig(cluster.alice, "sed -i 1d pg_hba.conf");
+  }
+
+  @Test
+  @Order(11)
+  void linkStaysAndARestrictedListenerIsAnnounced() {
+    for (LabHost host : cluster.dataNodes()) {
+      inConfig(host, "echo 'jit = on' >~postgres/site; ln -s ~postgres/site conf.d/site.conf");
+    }
+    append(cluster.alice, "conf.d/site.conf", "temp_file_limit = 9GB");
+
+    assertOutput(cluster.alice, APPLY, 0, "+ temp_file_limit");
+
+    inConfig(cluster.bob, "test -L conf.d/site.conf; grep 9GB ~postgres/site");
+    append(cluster.alice, "conf.d/z.conf", "listen_addresses = '" + cluster.alice.address() + "'");
+    assertOutput(cluster.alice, "ha replica apply --dry-run", 0, "VIRTUAL IP CAN BE REFUSED");
+    inConfig(cluster.alice, "rm conf.d/z.conf");
+  }
+
   private void assertRejected(String file, String line, String... texts) {
     String before = activeFiles(cluster.bob);
     inConfig(cluster.alice, "cp -p " + file + " saved");

@@ -85,7 +85,8 @@ public final class MessageMasker implements Problems.Mask {
     secretsByLine
         .computeIfAbsent(new Position(file, line), this::indexSecrets)
         .ifPresent(values -> values.mark(bytes, masked));
-    if (bytes.endsWith("for example " + DatabaseResource.EXAMPLE)) {
+    // The manual's example looks like script arguments, but is no secret.
+    if (bytes.endsWith(DatabaseResource.EXAMPLE)) {
       masked.clear(bytes.length() - DatabaseResource.EXAMPLE.length(), bytes.length());
     }
     return masked.isEmpty() ? message : replace(bytes, masked);

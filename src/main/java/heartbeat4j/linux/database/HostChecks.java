@@ -44,6 +44,13 @@ record HostChecks(PostgresqlCluster cluster, NodeName self) {
     return new NextStep("on " + node + ", run:", command);
   }
 
+  /** On any other node, the command would undo the operator's edit. */
+  static NextStep adviseRestart(PostgresqlInstance instance) {
+    return new NextStep(
+        "on the node with the right files, run:",
+        "ha replica apply --restart postgresql::" + instance);
+  }
+
   static UnmetCondition notSetUp(PostgresqlInstance instance, String cause) {
     var remedy = new NextStep("run", "ha replica init postgresql::" + instance);
     return new UnmetCondition(UnmetCondition.Kind.NOT_SET_UP, cause, remedy);
@@ -127,12 +134,13 @@ record HostChecks(PostgresqlCluster cluster, NodeName self) {
             .filter(it -> !it.value().matches("127\\S+|(.*[ ,])?(\\*|0\\.0\\.0\\.0|::)([ ,].*)?"))
             .map(it -> it.name() + " in " + it.file())
             .orElse("");
-    NextStep restart =
-        runOn(self, "ha replica apply --restart postgresql::" + cluster.instance())
-            .precededBy("to use the configured value, ");
+    NextStep restart = adviseRestart(cluster.instance());
     String star = "set it to '*', unless it has the virtual IP and net.ipv4.ip_nonlocal_bind is 1";
     return Stream.of(
-            new UnmetCondition(Kind.LIMIT_INHERITED, limits.toString(), restart),
+            new UnmetCondition(
+                Kind.LIMIT_INHERITED,
+                limits.toString(),
+                restart.precededBy("give all nodes the same value; then, ")),
             new UnmetCondition(Kind.SETTING_OVERRIDDEN, others.toString(), "remove it there"),
             new UnmetCondition(Kind.ADDRESSES_LIMITED, limited, star))
         .filter(it -> !it.cause().isEmpty())

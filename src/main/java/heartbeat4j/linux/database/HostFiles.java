@@ -29,7 +29,8 @@ record HostFiles(PostgresqlCluster cluster, Set<String> names) {
   private static final String UNLOCK =
       """
       for it; do shift; set -- "$@" -path "./$it" -prune -o; done
-      find . -xdev "$@" ! -type l ! -writable \\( -type d -o -path './*/*' -o -name PG_VERSION \\) \\
+      find . -xdev "$@" ! -type l ! -writable \\
+        \\( -type d -o -path './*/*' -o -name PG_VERSION \\) \\
         ! \\( -user "$(id -u)" -exec chmod u+w {} \\; \\) -print -quit
       """;
 

@@ -205,25 +205,16 @@ public final class PostgresqlSetup {
       throw new IOException("the password must be printable ASCII without a colon or backslash");
     }
     PostgresqlCluster cluster = PostgresqlCluster.require(instance);
-    writeManagedFiles(addresses, timeout, /* primaryRestarts= */ false);
+    writeManagedFiles(addresses, timeout);
     cluster.write(
         instance.passwordFile(), PASSWORD_PREFIX + password + "\n", PostgresqlCluster.PRIVATE_MODE);
     disableAutomaticStarts(cluster);
     control.reload(cluster);
   }
 
-  /**
-   * Derives the managed settings and access rules from the operator's files, without a reload.
-   *
-   * @param primaryRestarts a primary then gives up the limits that it has inherited as a replica
-   */
-  public void writeManagedFiles(List<String> addresses, Duration timeout, boolean primaryRestarts)
-      throws IOException {
-    PostgresqlCluster cluster = PostgresqlCluster.require(instance);
-    if (primaryRestarts && cluster.data() == DatabaseState.Data.PRIMARY) {
-      new ManagedSettings(cluster).update(ManagedSettings.LIMITS, Map.of(), "");
-    }
-    new DerivedFiles(cluster.reloaded()).update(addresses, timeout);
+  /** Derives the managed settings and access rules from the operator's files, without a reload. */
+  public void writeManagedFiles(List<String> addresses, Duration timeout) throws IOException {
+    new DerivedFiles(PostgresqlCluster.require(instance)).update(addresses, timeout);
   }
 
   private void disableAutomaticStarts(PostgresqlCluster cluster) throws IOException {

@@ -111,7 +111,11 @@ record SessionCheck(
   Findings run() throws IOException {
     String address = members.host().orElse("").replaceFirst("%.*", "");
     String query =
-        QUERY.formatted(address) + LoweredCommits.QUERY + UnreplicatedObjects.query(cluster);
+        QUERY.formatted(address)
+            + SettingConflicts.WITH_DATA
+            + SettingConflicts.WITH_REPLICATION.formatted(address)
+            + LoweredCommits.QUERY
+            + UnreplicatedObjects.query(cluster);
     HelperProcess.Result result =
         PsqlSession.attempt(cluster, ConnectionStrings.local(postmaster), query, TIMEOUT);
     if (!result.succeeded()) {
@@ -123,6 +127,25 @@ record SessionCheck(
     }
 
     List<List<String>> rows = PsqlSession.rowsOf(result.output());
+    SortedMap<ServerReadiness.Aspect, Long> checksums = new TreeMap<>();
+    SortedMap<Integer, String> settings = new TreeMap<>();
+    Optional<String> key = cluster.read(cluster.instance().passwordFile()).map(String::strip);
+    if (key.isPresent()) {
+      Map<String, String> values = new SharedFiles(cluster).values();
+      for (ServerReadiness.Aspect aspect : ServerReadiness.Aspect.values()) {
+        Object facts =
+            aspect == ServerReadiness.Aspect.SETTINGS ? values : select(rows, aspect.name());
+        checksums.put(aspect, checksum(key.get(), facts.toString()));
+      }
+      values.forEach(
+          (name, value) ->
+              settings.put((int) checksum(key.get(), name + "=" + value) & 0xffff, name));
+    }
+    List<String> databases = select(rows, "database").stream().map(List::getLast).toList();
+    return new Findings(findUnmetConditions(rows), checksums, settings, databases);
+  }
+
+  private List<UnmetCondition> findUnmetConditions(List<List<String>> rows) throws IOException {
     List<UnmetCondition> unmet = new ArrayList<>();
     for (List<String> row : select(rows, "setting")) {
       examineSetting(row).ifPresent(unmet::add);
@@ -141,6 +164,21 @@ record SessionCheck(
               row.get(1),
               runHere("install that file or correct the setting, then ", "reload")));
     }
+    for (List<String> row : select(rows, "conflict")) {
+      unmet.add(
+          new UnmetCondition(
+              UnmetCondition.Kind.RESTART_WOULD_FAIL,
+              row.get(1),
+              "raise that setting on " + members.self() + ", or remove those objects"));
+    }
+    for (List<String> row : select(rows, "refused")) {
+      unmet.add(
+          new UnmetCondition(
+              UnmetCondition.Kind.REPLICATION_REFUSED,
+              "%s line %s refuses the replicas".formatted(cluster.rulesFile(), row.get(1)),
+              "move that rule behind the managed block; if it is in that block, turn ssl on, or"
+                  + " remove your hostssl and hostnossl rules"));
+    }
     for (List<String> row : select(rows, "admitted")) {
       unmet.add(
           HostChecks.notSetUp(
@@ -150,31 +188,15 @@ record SessionCheck(
         .forEach(
             it -> unmet.add(UnreplicatedObjects.describe(it, members.self(), postmaster.port())));
     for (List<String> row : select(rows, "pending")) {
-      String command = "ha replica apply --restart postgresql::" + cluster.instance();
       unmet.add(
           new UnmetCondition(
               UnmetCondition.Kind.RESTART_PENDING,
               row.get(1),
-              HostChecks.runOn(members.self(), command)));
+              HostChecks.adviseRestart(cluster.instance())));
     }
     LoweredCommits.describe(select(rows, LoweredCommits.ROW), members.self(), postmaster.port())
         .ifPresent(unmet::add);
-    SortedMap<ServerReadiness.Aspect, Long> checksums = new TreeMap<>();
-    SortedMap<Integer, String> settings = new TreeMap<>();
-    Optional<String> key = cluster.read(cluster.instance().passwordFile()).map(String::strip);
-    if (key.isPresent()) {
-      Map<String, String> values = new SharedFiles(cluster).values();
-      for (ServerReadiness.Aspect aspect : ServerReadiness.Aspect.values()) {
-        Object facts =
-            aspect == ServerReadiness.Aspect.SETTINGS ? values : select(rows, aspect.name());
-        checksums.put(aspect, checksum(key.get(), facts.toString()));
-      }
-      values.forEach(
-          (name, value) ->
-              settings.put((int) checksum(key.get(), name + "=" + value) & 0xffff, name));
-    }
-    return new Findings(
-        unmet, checksums, settings, select(rows, "database").stream().map(List::getLast).toList());
+    return unmet;
   }
 
   private UnmetCondition describeRefusal(String cause) {

@@ -3,7 +3,6 @@ package heartbeat4j.linux.database;
 import heartbeat4j.linux.HelperProcess;
 import heartbeat4j.linux.database.PostgresqlConfig.Assignment;
 import heartbeat4j.linux.database.PostgresqlSetup.ConfigFile;
-import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.replication.model.DatabaseState.Data;
 import heartbeat4j.protocol.replication.model.UnmetCondition;
 import java.io.IOException;
@@ -48,21 +47,21 @@ public final class SettingsChange {
   private static final Duration TRIAL_MAX = Duration.ofSeconds(30);
 
   private final PostgresqlInstance instance;
-  private final NodeName self;
+  private final DatabaseDriver.Cluster members;
   private final ServerControl control = new ServerControl();
   private final Map<String, Optional<ConfigFile>> replaced = new TreeMap<>();
 
   /** The cluster before the first {@link #install}, because new files may not load. */
   private Optional<PostgresqlCluster> before = Optional.empty();
 
-  SettingsChange(PostgresqlInstance instance, NodeName self) {
+  SettingsChange(PostgresqlInstance instance, DatabaseDriver.Cluster members) {
     this.instance = instance;
-    this.self = self;
+    this.members = members;
   }
 
   /** The change of an instance such as {@code 15/main}; this does no input or output. */
-  public static SettingsChange of(String instance, NodeName self) {
-    return new SettingsChange(PostgresqlInstance.parse(instance), self);
+  public static SettingsChange of(String instance, DatabaseDriver.Cluster members) {
+    return new SettingsChange(PostgresqlInstance.parse(instance), members);
   }
 
   /** The files that the data nodes share, by their names. */
@@ -78,6 +77,13 @@ public final class SettingsChange {
     for (Map.Entry<String, Optional<ConfigFile>> file : files.entrySet()) {
       replaced.putIfAbsent(
           file.getKey(), new SharedFiles(before.get()).write(file.getKey(), file.getValue()));
+    }
+  }
+
+  /** Lets a primary restart with the operator's limits instead of those that it has inherited. */
+  public void dropInheritedLimits() throws IOException {
+    if (PostgresqlCluster.require(instance).data() == Data.PRIMARY) {
+      install(Map.of("conf.d/" + ManagedSettings.LIMITS, Optional.empty()));
     }
   }
 
@@ -100,7 +106,10 @@ public final class SettingsChange {
     cluster.config().requireComplete();
     List<String> errors =
         new ArrayList<>(
-            findCauses(UnmetCondition.Kind.RELOAD_IGNORED, UnmetCondition.Kind.RESTART_WOULD_FAIL));
+            findCauses(
+                UnmetCondition.Kind.RELOAD_IGNORED,
+                UnmetCondition.Kind.RESTART_WOULD_FAIL,
+                UnmetCondition.Kind.REPLICATION_REFUSED));
     new ManagedSettings(cluster)
         .findConflict(cluster.data() == Data.REPLICA)
         .ifPresent(errors::add);
@@ -121,7 +130,7 @@ public final class SettingsChange {
   /** The server names a setting with a wrong value, but not the place of that value. */
   private static String withLine(PostgresqlCluster cluster, String error) throws IOException {
     Optional<Assignment> named =
-        Stream.of(error.toLowerCase(Locale.ROOT).split("\\W+"))
+        Stream.of(error.toLowerCase(Locale.ROOT).replaceAll("\\S*/\\S*", "").split("\\W+"))
             .flatMap(it -> cluster.config().find(it).stream())
             .findFirst();
     if (named.isEmpty() || error.contains(" line ")) {
@@ -156,7 +165,6 @@ public final class SettingsChange {
     if (server.isEmpty()) {
       return List.of();
     }
-    var members = new DatabaseDriver.Cluster(self, List.of(self), Optional.empty());
     return new SessionCheck(cluster, server.get(), members)
         .run().unmet().stream()
             .filter(it -> List.of(kinds).contains(it.kind()))

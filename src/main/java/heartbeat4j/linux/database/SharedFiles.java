@@ -123,8 +123,8 @@ record SharedFiles(PostgresqlCluster cluster) {
   }
 
   /**
-   * Replaces a file, or a symbolic link in its place, or removes it. The former contents stay in
-   * the configuration directory, and are returned in the form that this method takes.
+   * Replaces a file, also through a symbolic link, or removes it. The former contents stay in the
+   * configuration directory, and are returned in the form that this method takes.
    */
   Optional<ConfigFile> write(String name, Optional<ConfigFile> file) throws IOException {
     Path path = pathOf(name);
@@ -141,7 +141,10 @@ record SharedFiles(PostgresqlCluster cluster) {
     }
     createDirectories(path.resolveSibling(".").normalize());
     String managed = selectLines(path, text.orElse(""), false);
-    cluster.write(path, file.get().text() + managed, file.get().mode());
+    cluster.write(
+        text.isPresent() ? path.toRealPath() : path,
+        file.get().text() + managed,
+        file.get().mode());
     return former;
   }
 

@@ -61,7 +61,7 @@ public final class LocalNodeSettings implements NodeSettings {
       return step.run(
           changes.computeIfAbsent(
               LocalNodePostgresql.instanceOf(database),
-              it -> SettingsChange.of(it, LocalNodeReplication.readConfiguration(paths).self())));
+              it -> SettingsChange.of(it, LocalNodePostgresql.clusterOf(paths, database))));
     } catch (IOException e) {
       throw new NodeException(String.valueOf(e.getMessage()));
     }
@@ -89,17 +89,22 @@ public final class LocalNodeSettings implements NodeSettings {
                 name,
                 Optional.of(new ConfigFile(file.text(), file.mode())).filter(_ -> file.exists())));
     run(database, it -> it.install(wanted));
+    if (managed.primaryRestarts()) {
+      run(database, SettingsChange::dropInheritedLimits);
+    }
+    writeManagedFiles(database, managed);
+  }
+
+  private void writeManagedFiles(String database, Managed managed) {
     PostgresqlSetup setup = PostgresqlSetup.of(LocalNodePostgresql.instanceOf(database));
     Duration timeout = Duration.ofMillis(managed.timeoutMillis());
-    run(
-        database,
-        _ -> setup.writeManagedFiles(managed.addresses(), timeout, managed.primaryRestarts()));
+    run(database, _ -> setup.writeManagedFiles(managed.addresses(), timeout));
   }
 
   @Override
   public void restoreShared(String database, Managed managed) {
     run(database, SettingsChange::undo);
-    installShared(database, Map.of(), managed);
+    writeManagedFiles(database, managed);
   }
 
   @Override

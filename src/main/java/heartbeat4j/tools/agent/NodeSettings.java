@@ -17,7 +17,7 @@ public interface NodeSettings {
    */
   record Shared(Map<String, NodeFile> files, Optional<String> address, boolean checksRules) {}
 
-  /** What the managed files are derived from; see {@code PostgresqlSetup.writeManagedFiles}. */
+  /** What the managed files are derived from, and whether a primary drops its inherited limits. */
   record Managed(List<String> addresses, long timeoutMillis, boolean primaryRestarts) {}
 
   Shared readShared(String database);

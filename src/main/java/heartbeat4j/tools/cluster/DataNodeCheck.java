@@ -62,7 +62,7 @@ final class DataNodeCheck {
               it -> add(source, "it has no user databases, but " + it.name() + " has" + elsewhere));
     }
     checkManagement(source);
-    List<String> listened = ReplicaSettings.limitedAddresses(source.server());
+    List<String> listened = ReplicaSettings.limitedAddresses(source.server().settings());
     if (!listened.isEmpty() && !listened.contains(source.address())) {
       add(
           source,

@@ -127,6 +127,9 @@ final class ReplicaApply {
     if (nodes.values().stream().noneMatch(Shared::checksRules)) {
       coordinator.print("warning: no server runs, so the access rules cannot be validated");
     }
+    if (!ReplicaSettings.limitedAddresses(nodes.get(coordinator.local()).files()).isEmpty()) {
+      coordinator.print(ReplicaSettings.LIMITED_ADDRESSES);
+    }
     if (restart) {
       coordinator.print(
           "warning: a restart of the primary DISCONNECTS its clients. During that of the"
@@ -157,8 +160,8 @@ final class ReplicaApply {
     if (!errors.isEmpty()) {
       throw new NodeException(
           describe(node, errors)
-              + "\ninstall what is missing there, or give that host its own value in"
-              + " conf.d/local.conf");
+              + "\nif the hosts need different values, move the setting into conf.d/local.conf"
+              + " on each of them");
     }
   }
 
@@ -183,13 +186,12 @@ final class ReplicaApply {
   private String restoreOtherNodes() {
     StringBuilder report = new StringBuilder();
     for (ClusterNode node : nodes.keySet()) {
-      if (copyTo(node).changes().isEmpty()) {
-        continue;
-      }
       try {
         node.settings.restoreShared(database, managed());
-        node.settings.reloadServer(database);
-        report.append("\n").append(node.name).append(": it has its former files");
+        if (!copyTo(node).changes().isEmpty()) {
+          node.settings.reloadServer(database);
+          report.append("\n").append(node.name).append(": it has its former files");
+        }
       } catch (NodeException e) {
         report.append("\n").append(e.getMessage()).append("; it may still have the new files");
       }

@@ -17,6 +17,10 @@ import java.util.stream.Stream;
  * rules that the primary has too.
  */
 record ReplicaSettings(Server primary, Server replica) {
+  static final String LIMITED_ADDRESSES =
+      "warning: with this listen_addresses, CLIENTS OF THE VIRTUAL IP CAN BE REFUSED after a"
+          + " restart or a failover; set listen_addresses = '*' on all nodes";
+
   private static final String MAIN = "postgresql.conf";
 
   /** The settings that pg_createcluster writes, some with a value that depends on the host. */
@@ -91,9 +95,9 @@ record ReplicaSettings(Server primary, Server replica) {
   }
 
   /** The entries of listen_addresses; empty if the server is to listen on all addresses. */
-  static List<String> limitedAddresses(Server server) {
+  static List<String> limitedAddresses(Map<String, NodeFile> files) {
     List<String> entries =
-        Stream.of(valuesOf(server.settings()).getOrDefault("listen_addresses", "").split(","))
+        Stream.of(valuesOf(files).getOrDefault("listen_addresses", "").split(","))
             .map(String::strip)
             .filter(it -> !it.matches("|localhost|127\\.0\\.0\\.1|::1"))
             .toList();

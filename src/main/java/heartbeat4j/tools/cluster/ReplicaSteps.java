@@ -85,10 +85,8 @@ record ReplicaSteps(
                 .formatted(target.name(), primary.name(), difference));
       }
     }
-    if (!ReplicaSettings.limitedAddresses(primary.server()).isEmpty()) {
-      coordinator.print(
-          "warning: a replica that is promoted does not listen on the virtual IP; set"
-              + " listen_addresses = '*' on all nodes");
+    if (!ReplicaSettings.limitedAddresses(primary.server().settings()).isEmpty()) {
+      coordinator.print(ReplicaSettings.LIMITED_ADDRESSES);
     }
     if (primary.facts().archiving()) {
       coordinator.print(

@@ -1,6 +1,7 @@
 package heartbeat4j.tools.cluster;
 
 import heartbeat4j.tools.agent.NodeSettings.Managed;
+import heartbeat4j.tools.remote.NodeException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -75,7 +76,14 @@ record ServerRestarts(Coordinator coordinator, DatabaseGroup group, List<Cluster
     Optional<String> pending = findPending(node);
     if (pending.isPresent()) {
       coordinator.print("%s: restarting PostgreSQL for %s".formatted(node.name, pending.get()));
-      node.settings.restartServer(group.database().resource(), group.line().group());
+      try {
+        node.settings.restartServer(group.database().resource(), group.line().group());
+      } catch (NodeException e) {
+        throw new NodeException(
+            e.getMessage()
+                + "\nno server with these files may start again, and a primary then fails over;"
+                + " correct them now");
+      }
       awaitProtection();
     }
   }

@@ -35,11 +35,12 @@ public record UnmetCondition(Kind kind, String cause, NextStep remedy) {
     TABLESPACE(Impact.NOTHING, "%s has a tablespace, so no replica can be copied from it"),
     LIMIT_INHERITED(Impact.NOTE, "%s keeps a higher limit from a primary"),
     SETTING_OVERRIDDEN(Impact.NOTE, "replication needs another value of a setting on %s"),
-    ADDRESSES_LIMITED(Impact.NOTE, "after a promotion, %s may not listen on the virtual IP"),
+    ADDRESSES_LIMITED(Impact.NOTE, "the server on %s may not listen on the virtual IP"),
     COMMITS_DO_NOT_WAIT(Impact.NOTHING, "a failover from %s can lose the last seconds of commits"),
     NOT_CHECKED(Impact.NOTHING, "%s has not finished the checks of its server"),
     NOT_INSTALLED(Impact.NOTHING, "%s has no server for it"),
     NOT_SET_UP(Impact.NOTHING, "%s has not been set up for replication"),
+    REPLICATION_REFUSED(Impact.NOTHING, "no replica could connect to %s"),
     ARCHIVE_BACKLOG(Impact.NOTHING, "%s has log that is missing from the archive"),
     COPY_IMPOSSIBLE(Impact.NOTHING, "the data on %s could not be replaced by a copy"),
     PROMOTION_UNFINISHED(
