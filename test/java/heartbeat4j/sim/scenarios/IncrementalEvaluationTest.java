@@ -34,7 +34,7 @@ class IncrementalEvaluationTest {
   }
 
   @ParameterizedTest
-  @MethodSource("heartbeat4j.sim.scenarios.ScenarioFiles#names")
+  @MethodSource("heartbeat4j.sim.scenarios.ScenarioFiles#selectedNames")
   void fullEvaluationGivesTheRecordedTranscript(String name) throws IOException {
     List<String> expected = ScenarioFiles.read(name);
 

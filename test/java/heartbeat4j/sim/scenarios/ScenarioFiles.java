@@ -29,6 +29,17 @@ public final class ScenarioFiles {
     return List.copyOf(FILES.keySet());
   }
 
+  /** The scenario or the directory that {@code -Dscenario} names; by default, all scenarios. */
+  static List<String> selectedNames() {
+    String selection = System.getProperty("scenario");
+    if (selection == null) {
+      return names();
+    }
+    List<String> selected = FILES.containsKey(selection) ? List.of(selection) : namesIn(selection);
+    assertFalse(selected.isEmpty(), "no scenario or directory " + selection + " below " + ROOT);
+    return selected;
+  }
+
   /** The names of the scenarios in one directory of test/scenarios. */
   static List<String> namesIn(String subject) {
     return names().stream().filter(name -> path(name).startsWith(ROOT.resolve(subject))).toList();

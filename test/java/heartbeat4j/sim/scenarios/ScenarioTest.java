@@ -17,7 +17,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Plays the files under test/scenarios and compares their transcripts line by line. {@code
- * -Drewrite} records the transcripts instead; review them before committing.
+ * -Drewrite} records the transcripts instead; review them before committing. {@code
+ * -Dscenario=NAME} selects one scenario or one directory.
  */
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("slow")
@@ -39,7 +40,7 @@ class ScenarioTest {
   /** The scenarios of a pair whose outcome must not depend on groups_move. */
   static List<String> comparableScenarios() throws IOException {
     List<String> names = new ArrayList<>();
-    for (String name : ScenarioFiles.names()) {
+    for (String name : ScenarioFiles.selectedNames()) {
       List<String> lines = ScenarioFiles.read(name);
       boolean pair = lines.stream().noneMatch(line -> line.matches(OTHER_KIND));
       if (pair && !DIFFERENT.containsKey(name)) {
@@ -50,7 +51,7 @@ class ScenarioTest {
   }
 
   /** Placement is the same with independent groups and with the Heartbeat 3 protocol. */
-  @ParameterizedTest
+  @ParameterizedTest(allowZeroInvocations = true) // The selected scenario may not be comparable.
   @MethodSource("comparableScenarios")
   void placementIsTheSameForEveryGroupsMoveSetting(String name) throws IOException {
     List<String> written = ScenarioFiles.read(name);
@@ -75,7 +76,7 @@ class ScenarioTest {
   }
 
   @ParameterizedTest
-  @MethodSource("heartbeat4j.sim.scenarios.ScenarioFiles#names")
+  @MethodSource("heartbeat4j.sim.scenarios.ScenarioFiles#selectedNames")
   void transcriptMatchesTheRecordedOne(String name) throws IOException {
     if (System.getProperty("rewrite") != null) {
       rewrite(ScenarioFiles.path(name));
