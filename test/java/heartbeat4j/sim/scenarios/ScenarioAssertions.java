@@ -3,7 +3,9 @@ package heartbeat4j.sim.scenarios;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.sim.world.World;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -23,6 +25,7 @@ final class ScenarioAssertions {
     String actual =
         switch (words[1]) {
           case "hosts" -> "hosts " + words[2] + " " + hostsOf(world, Resource.parse(words[2]));
+          case "order" -> "order " + words[2] + " " + orderOn(world, words);
           case "fenced" -> "fenced " + names(world.hostHistory().fenced());
           case "self-fenced" -> "self-fenced " + names(world.hostHistory().selfFenced());
           default -> throw new IllegalArgumentException("no such assertion: " + words[1]);
@@ -38,6 +41,22 @@ final class ScenarioAssertions {
       throw new IllegalArgumentException("no such resource: " + resource);
     }
     return join(history.stream().map(it -> join(it.stream().map(NodeName::text).sorted(), "+")));
+  }
+
+  /** The words are "assert order HOST start disk, start db"; other resources are left out. */
+  private static String orderOn(World world, String... words) {
+    Map<String, String> namesById = new HashMap<>();
+    for (int i = 4; i < words.length; i += 2) {
+      String name = words[i].replace(",", "");
+      namesById.put(Resource.parse(name).key().what(), name);
+    }
+    if (namesById.isEmpty()) {
+      throw new IllegalArgumentException("the order names no resource");
+    }
+    return join(
+        world.hostHistory().changesOn(NodeName.of(words[2])).stream()
+            .filter(it -> namesById.containsKey(it.id()))
+            .map(it -> (it.runs() ? "start " : "stop ") + namesById.get(it.id())));
   }
 
   private static boolean isConfigured(World world, Resource resource) {

@@ -31,7 +31,17 @@ class ScenarioAssertionsTest {
   @TempDir Path directory;
 
   @ParameterizedTest
-  @ValueSource(strings = {"fencing", "haresources-changes", "quorum", "self-fencing", "voting"})
+  @ValueSource(
+      strings = {
+        "fencing",
+        "haresources-changes",
+        "network-faults",
+        "quorum",
+        "self-fencing",
+        "shared-resources",
+        "stalls",
+        "voting"
+      })
   void everyScenarioAboutSafetyHasAnAssertion(String subject) throws IOException {
     List<String> names = ScenarioFiles.namesIn(subject);
     List<String> withoutAssertion = new ArrayList<>();
@@ -52,6 +62,8 @@ class ScenarioAssertionsTest {
         "hosts web bob | hosts web alice, none, bob",
         "hosts web alice, alice+bob, bob | hosts web alice, none, bob",
         "hosts mail none | hosts mail bob",
+        "order bob start web, start mail | order bob start mail, start web",
+        "order alice start web | order alice start web, stop web",
         "fenced none | fenced alice",
         "self-fenced alice | self-fenced none"
       })

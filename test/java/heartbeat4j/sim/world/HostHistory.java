@@ -11,15 +11,24 @@ import java.util.Set;
 
 /** Records where each resource has really run, and which hosts were fenced, in order. */
 public final class HostHistory {
+  /** A resource has begun or ceased to run on a host; the id is a {@link ResourceSlot#id}. */
+  public record Change(NodeName host, String id, boolean runs) {}
+
   /** For each {@link ResourceSlot#id}, the hosts that ran the resource after each change. */
   private final Map<String, List<Set<NodeName>>> hostsByResource = new HashMap<>();
 
+  private final List<Change> changes = new ArrayList<>();
   private final List<NodeName> fenced = new ArrayList<>();
   private final List<NodeName> selfFenced = new ArrayList<>();
 
   /** The successive sets of hosts that ran the resource; empty if it has never run. */
   public List<Set<NodeName>> hostsOf(Resource resource) {
     return List.copyOf(hostsByResource.getOrDefault(resource.key().what(), List.of()));
+  }
+
+  /** The starts and stops of all resources on that host. */
+  public List<Change> changesOn(NodeName host) {
+    return changes.stream().filter(it -> it.host().equals(host)).toList();
   }
 
   /** The hosts that a fence device has powered off. */
@@ -38,6 +47,7 @@ public final class HostHistory {
     Set<NodeName> hosts = new HashSet<>(history.isEmpty() ? Set.of() : history.getLast());
     if (runs ? hosts.add(host) : hosts.remove(host)) {
       history.add(hosts);
+      changes.add(new Change(host, slot.id(), runs));
     }
   }
 
