@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.config.model.Directive;
 import heartbeat4j.tools.agent.HostInspection.Service;
 import heartbeat4j.tools.common.FreshInstallation;
 import heartbeat4j.tools.remote.NodeException;
@@ -80,7 +81,7 @@ class ClusterCreationTest {
 
     cluster.run("alice", init(false, "web"));
 
-    assertEquals(List.of(), HaCfText.of(alice.read("ha.cf")).namesOf("group_name"));
+    assertEquals(List.of(), HaCfText.of(alice.read("ha.cf")).namesOf(Directive.GROUP_NAME));
   }
 
   @Test

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.config.model.Directive;
 import heartbeat4j.live.lab.ManualPage;
 import heartbeat4j.tools.cluster.ConfigDistribution.Mode;
 import heartbeat4j.tools.cluster.InProcessCluster.Host;
@@ -107,7 +108,7 @@ class NodeReplacementTest {
 
     run(replace("carol", "dave"));
 
-    assertEquals(List.of("dave"), HaCfText.of(bob.loaded.get("ha.cf")).namesOf("witness"));
+    assertEquals(List.of("dave"), HaCfText.of(bob.loaded.get("ha.cf")).namesOf(Directive.WITNESS));
   }
 
   @Test

@@ -170,10 +170,10 @@ public final class ConfigDraft {
 
   /** The nodes that may take over groups but cannot fence. */
   public List<NodeName> nodesWithoutFenceDevice() {
-    if (isSet(Directive.STONITH)
-        || isSet(Directive.FENCE_COMMAND)
-        || isSet(Directive.FENCE_AGENT)
-        || stonithHosts.contains("*")) {
+    boolean hasDeviceForAllNodes =
+        Directive.all().stream()
+            .anyMatch(it -> it.isFenceDevice() && it != Directive.STONITH_HOST && isSet(it));
+    if (hasDeviceForAllNodes || stonithHosts.contains("*")) {
       return List.of();
     }
     return nodes.stream()

@@ -11,22 +11,17 @@ import heartbeat4j.protocol.model.policy.Failback;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Validates combinations of directives, and derives the times that were not set. */
 public final class CrossChecks {
   private static final long INITDEAD_SHORT_MILLIS = 10_000;
 
   private static final List<Directive> MEDIA =
-      List.of(
-          Directive.BCAST,
-          Directive.UCAST,
-          Directive.MCAST,
-          Directive.UCAST6,
-          Directive.MCAST6,
-          Directive.SERIAL,
-          Directive.PING,
-          Directive.PING_GROUP,
-          Directive.PING6);
+      Stream.concat(
+              Directive.all().stream().filter(Directive::isLink),
+              Stream.of(Directive.PING, Directive.PING_GROUP, Directive.PING6))
+          .toList();
 
   private final ConfigDraft draft;
 

@@ -12,11 +12,7 @@ import java.util.Optional;
 final class FenceConfigValidator {
   private static final List<Directive> STONITH = List.of(Directive.STONITH, Directive.STONITH_HOST);
   private static final List<Directive> DEVICES =
-      List.of(
-          Directive.STONITH,
-          Directive.STONITH_HOST,
-          Directive.FENCE_COMMAND,
-          Directive.FENCE_AGENT);
+      Directive.all().stream().filter(Directive::isFenceDevice).toList();
 
   private final ConfigDraft draft;
 

@@ -371,6 +371,16 @@ public enum Directive {
     return syntax != LIST && syntax != LINE;
   }
 
+  /** Whether it defines a link to the peers, as ucast does; udpport only tunes one. */
+  public boolean isLink() {
+    return agreement == LINKS && !isScalar();
+  }
+
+  /** Whether it defines a fence device, as fence_agent does; fence_delay only tunes one. */
+  public boolean isFenceDevice() {
+    return agreement == FENCING && !isScalar();
+  }
+
   /** The directive for which this one is an alias, or else this one. */
   public Directive canonical() {
     if (this == CRM) {

@@ -8,6 +8,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonParseException;
 import heartbeat4j.config.ConfigFiles;
 import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.config.model.Directive;
 import heartbeat4j.config.model.ParameterFiles;
 import heartbeat4j.linux.ByteText;
 import heartbeat4j.protocol.model.NodeName;
@@ -29,20 +30,13 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * Reads the checksums of everything that {@code ha apply} makes the same on all nodes, and the
  * record that the command has left on this one. It blocks on the disk.
  */
 public final class LoadedChangeReader {
-  /** These may differ between the nodes, and never change while a node is skipped. */
-  private static final Set<String> LINK_DIRECTIVES =
-      Set.of("bcast", "udp", "mcast", "mcast6", "ucast", "ucast6", "serial");
-
-  /** The same; each node also keeps its own scripts for them. */
-  private static final Set<String> FENCE_DIRECTIVES =
-      Set.of("stonith", "stonith_host", "fence_agent", "fence_command");
-
   /** The part of the command's record that the daemon needs; a missing key is null. */
   private record StoredRecord(StoredChange change, Map<String, JsonElement> files) {}
 
@@ -102,10 +96,11 @@ public final class LoadedChangeReader {
     return new LoadedChange.Applied(checksum(stored.change().id()), earlier, copied);
   }
 
+  /** Each node keeps its own fence scripts, and the scripts of lines that omit some nodes. */
   private boolean isSpecificToNode(String name) {
     String path = ByteText.of(ByteText.resolve(directory, name));
     return haCf.stream()
-        .filter(words -> FENCE_DIRECTIVES.contains(words.getFirst()) || omitsMember(words))
+        .filter(words -> is(words, Directive::isFenceDevice) || omitsMember(words))
         .anyMatch(words -> String.join(" ", words).contains(path));
   }
 
@@ -117,15 +112,22 @@ public final class LoadedChangeReader {
         && !policy.nodes().stream().map(NodeName::text).allMatch(values::contains);
   }
 
+  /**
+   * Leaves out the links and the fence devices. They may differ between the nodes, and no node can
+   * miss a change of them, because {@code ha apply} makes one only if it reaches every member.
+   */
   private String settingsChecksum() {
     return checksum(
         haCf.stream()
-            .filter(words -> !LINK_DIRECTIVES.contains(words.getFirst()))
-            .filter(words -> !FENCE_DIRECTIVES.contains(words.getFirst()))
+            .filter(words -> !is(words, it -> it.isLink() || it.isFenceDevice()))
             .map(words -> String.join(" ", withoutLocalNames(words)))
             .sorted()
             .toList()
             .toString());
+  }
+
+  private static boolean is(List<String> words, Predicate<Directive> kind) {
+    return Directive.named(words.getFirst()).filter(kind).isPresent();
   }
 
   /** The command translates the names of interfaces, and the address of the HTTP listener. */

@@ -2,6 +2,7 @@ package heartbeat4j.tools.cluster;
 
 import heartbeat4j.config.ConfigFiles;
 import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.config.model.Directive;
 import heartbeat4j.config.model.ParameterFiles;
 import heartbeat4j.linux.ByteText;
 import heartbeat4j.protocol.model.status.GroupStatus;
@@ -151,13 +152,14 @@ record ChangeReview(Coordinator coordinator, List<ClusterNode> nodes) {
   }
 
   private static boolean mayFitOneNode(Line line, HaCfText file) {
-    Predicate<Line> shared = it -> it.is("stonith_host") && it.word(1).equals("*");
+    Predicate<Line> shared = it -> it.is(Directive.STONITH_HOST) && it.word(1).equals("*");
     if (shared.test(line)) {
       return !new HaCfText(file.select(shared))
-          .namesOf("stonith_host")
-          .containsAll(file.namesOf("node"));
+          .namesOf(Directive.STONITH_HOST)
+          .containsAll(file.namesOf(Directive.NODE));
     }
-    return line.is("stonith") || (line.is("fence_command") && withoutTimeout(line).size() > 2);
+    return line.is(Directive.STONITH)
+        || (line.is(Directive.FENCE_COMMAND) && withoutTimeout(line).size() > 2);
   }
 
   private static List<String> withoutTimeout(Line line) {
@@ -166,7 +168,7 @@ record ChangeReview(Coordinator coordinator, List<ClusterNode> nodes) {
 
   private boolean isFenceScript(String name, HaCfText file) {
     String path = ByteText.of(ByteText.resolve(Path.of(source().files.directory()), name));
-    return file.select(it -> it.is("fence_command", "fence_agent")).stream()
+    return file.select(it -> it.is(DirectiveKinds.FENCE_SCRIPTS)).stream()
         .anyMatch(it -> it.text().contains(path));
   }
 

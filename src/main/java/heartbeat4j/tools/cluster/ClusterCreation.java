@@ -2,6 +2,7 @@ package heartbeat4j.tools.cluster;
 
 import heartbeat4j.config.ConfigFiles;
 import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.config.model.Directive;
 import heartbeat4j.protocol.model.status.GroupStatus;
 import heartbeat4j.tools.agent.FileStore;
 import heartbeat4j.tools.agent.HostInspection;
@@ -56,7 +57,7 @@ record ClusterCreation(Coordinator coordinator, InitialFiles files, boolean forc
     for (String service : planned.services()) {
       String name = planned.monitorName(service);
       String outcome =
-          haCf.select(it -> it.is("monitor") && it.text().contains(name)).isEmpty()
+          haCf.select(it -> it.is(Directive.MONITOR) && it.text().contains(name)).isEmpty()
               ? "is not monitored, because "
                   + planned.whyUnmonitored(service).orElse("the existing ha.cf is kept")
               : "is monitored; if it fails, it is restarted, and then moved";
@@ -70,7 +71,7 @@ record ClusterCreation(Coordinator coordinator, InitialFiles files, boolean forc
     coordinator.print("Heartbeat link: " + String.join(", ", links));
     coordinator.print(
         "Timing: a node is dead after %s s without a heartbeat"
-            .formatted(haCf.namesOf("deadtime").getFirst()));
+            .formatted(haCf.namesOf(Directive.DEADTIME).getFirst()));
   }
 
   private void start(Rollout rollout, ClusterNode node) {

@@ -117,7 +117,7 @@ final class ConfigSource {
 
   /** A fence script often contains the address of the other node's device. */
   private boolean namesNodeSpecificScript(HaCfText.Line line, ClusterNode peer) {
-    return line.is("fence_command", "fence_agent")
+    return line.is(DirectiveKinds.FENCE_SCRIPTS)
         || !(line.limitedTo().isEmpty()
             || line.limitedTo().containsAll(List.of(source.name, peer.name)));
   }

@@ -1,6 +1,7 @@
 package heartbeat4j.tools.cluster;
 
 import heartbeat4j.config.ConfigFiles;
+import heartbeat4j.config.model.Directive;
 import heartbeat4j.config.model.Guarantee;
 import heartbeat4j.tools.agent.NodeFile;
 import heartbeat4j.tools.agent.NodeNetwork;
@@ -151,7 +152,10 @@ final class CreationCheck {
   }
 
   private static List<List<String>> settingsOf(String haCf) {
-    return HaCfText.of(haCf).select(it -> !it.is("", "cluster", "group_name", "monitor")).stream()
+    return HaCfText.of(haCf)
+        .without(it -> it.is(Directive.CLUSTER, Directive.GROUP_NAME, Directive.MONITOR))
+        .select(it -> !it.word(0).isEmpty())
+        .stream()
         .map(HaCfText.Line::words)
         .toList();
   }

@@ -1,6 +1,7 @@
 package heartbeat4j.tools.cluster;
 
 import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.config.model.Directive;
 import heartbeat4j.config.syntax.PlainText;
 import heartbeat4j.tools.agent.NodeNetwork;
 import java.util.ArrayDeque;
@@ -31,8 +32,12 @@ record HaCfText(List<Line> lines) {
       return words().stream().skip(index).findFirst().orElse("");
     }
 
-    boolean is(String... directives) {
-      return List.of(directives).contains(word(0));
+    boolean is(Directive... directives) {
+      return is(List.of(directives));
+    }
+
+    boolean is(List<Directive> directives) {
+      return Directive.named(word(0)).filter(directives::contains).isPresent();
     }
 
     boolean mentions(String word) {
@@ -88,7 +93,7 @@ record HaCfText(List<Line> lines) {
     }
 
     boolean isUnicast() {
-      return is("ucast", "ucast6") && words().size() > 2;
+      return is(DirectiveKinds.UNICAST_LINKS) && words().size() > 2;
     }
 
     /** The directive and the interface, which the lines of one link share. */
@@ -112,10 +117,14 @@ record HaCfText(List<Line> lines) {
 
   /** The nodes and witnesses, in lower case. */
   List<String> members() {
-    return namesOf("node", "witness");
+    return namesOf(Directive.NODE, Directive.WITNESS);
   }
 
-  List<String> namesOf(String... directives) {
+  List<String> namesOf(Directive... directives) {
+    return namesOf(List.of(directives));
+  }
+
+  List<String> namesOf(List<Directive> directives) {
     return select(it -> it.is(directives)).stream()
         .flatMap(it -> it.words().stream().skip(1))
         .map(ConfigText::lowerCase)

@@ -1,6 +1,7 @@
 package heartbeat4j.tools.cluster;
 
 import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.config.model.Directive;
 import heartbeat4j.tools.agent.NodeNetwork;
 import heartbeat4j.tools.agent.NodeNetwork.Address;
 import heartbeat4j.tools.cluster.HaCfText.Line;
@@ -29,20 +30,20 @@ final class MemberEdits {
     if (!file.members().contains(newcomer.name())) {
       file =
           file.insertAfter(
-              file.select(it -> it.is("node", "witness")).getLast(),
+              file.select(it -> it.is(Directive.NODE, Directive.WITNESS)).getLast(),
               new Line((witness ? "witness " : "node ") + newcomer.name()));
     }
     Predicate<Line> reaches = it -> it.isUnicast() && newcomer.isNamedBy(it.word(2));
     for (List<Line> link : file.unicastLinks()) {
       Line last = link.getLast();
       Optional<Address> address =
-          node.onDevice(last.word(1), last.is("ucast6"))
+          node.onDevice(last.word(1), last.is(Directive.UCAST6))
               .flatMap(it -> newcomer.inSubnetOf(it.parsed()));
       if (address.isPresent() && link.stream().noneMatch(reaches)) {
         file = file.insertAfter(last, new Line(last.link() + " " + address.get().ip()));
       }
     }
-    List<String> devices = file.namesOf("bcast", "udp", "mcast", "mcast6");
+    List<String> devices = file.namesOf(DirectiveKinds.SUBNET_LINKS);
     boolean inSharedSubnet =
         node.addresses().stream()
             .filter(it -> devices.contains(ConfigText.lowerCase(it.device())))
@@ -56,9 +57,9 @@ final class MemberEdits {
   private static HaCfText addRoutedLink(HaCfText file, NodeNetwork node, NodeNetwork newcomer) {
     for (List<Line> link : file.unicastLinks()) {
       Line last = link.getLast();
-      Optional<Address> address = newcomer.routedAddress(last.is("ucast6"));
+      Optional<Address> address = newcomer.routedAddress(last.is(Directive.UCAST6));
       if (address.isPresent()
-          && node.routedAddress(last.is("ucast6"))
+          && node.routedAddress(last.is(Directive.UCAST6))
               .filter(it -> it.device().equals(last.word(1)))
               .isPresent()) {
         return file.insertAfter(last, new Line(last.link() + " " + address.get().ip()));
@@ -76,7 +77,7 @@ final class MemberEdits {
     boolean listed = file.members().contains(successor);
     List<Line> lines = new ArrayList<>();
     for (Line line : file.lines()) {
-      if (line.is("node", "witness") && !listed) {
+      if (line.is(Directive.NODE, Directive.WITNESS) && !listed) {
         lines.add(line.withNames(insertAfter(line.names(), member, successor)));
       } else if (line.limitedTo().contains(member) && !line.limitedTo().contains(successor)) {
         lines.add(line.withLimit(insertAfter(line.limitedTo(), member, successor)));
@@ -146,7 +147,7 @@ final class MemberEdits {
   /** Empty if the line concerns no other node. */
   static Optional<Line> withoutName(Line line, String name) {
     Predicate<String> other = it -> !it.equalsIgnoreCase(name);
-    if (line.is("node", "witness")) {
+    if (line.is(Directive.NODE, Directive.WITNESS)) {
       List<String> names = line.names().stream().filter(other).toList();
       return names.isEmpty() ? Optional.empty() : Optional.of(line.withNames(names));
     }
@@ -156,7 +157,7 @@ final class MemberEdits {
     }
     String host = line.word(line.word(1).startsWith("timeout=") ? 2 : 1);
     return Optional.of(line)
-        .filter(it -> !it.is("fence_agent", "stonith_host") || other.test(host));
+        .filter(it -> !it.is(DirectiveKinds.FENCE_DEVICES_WITH_NODE) || other.test(host));
   }
 
   /**

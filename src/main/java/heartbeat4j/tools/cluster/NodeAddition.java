@@ -2,6 +2,7 @@ package heartbeat4j.tools.cluster;
 
 import heartbeat4j.config.ConfigFiles;
 import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.config.model.Directive;
 import heartbeat4j.config.model.Guarantee;
 import heartbeat4j.tools.agent.NodeFiles;
 import java.util.ArrayList;
@@ -148,7 +149,10 @@ record NodeAddition(Coordinator coordinator, String name, boolean witness, boole
     }
     return !witness
         && members.stream()
-            .map(it -> HaCfText.of(it.wanted.get(ConfigFiles.HA_CF).text()).namesOf("fence_agent"))
+            .map(
+                it ->
+                    HaCfText.of(it.wanted.get(ConfigFiles.HA_CF).text())
+                        .namesOf(Directive.FENCE_AGENT))
             .anyMatch(words -> !words.isEmpty() && !words.contains(name));
   }
 
@@ -162,7 +166,8 @@ record NodeAddition(Coordinator coordinator, String name, boolean witness, boole
           "heartbeat runs there with other members; remove the host from that cluster first");
     }
     HaCfText file = HaCfText.of(coordinator.local().presentText(ConfigFiles.HA_CF));
-    if (file.members().contains(name) && witness != file.namesOf("witness").contains(name)) {
+    if (file.members().contains(name)
+        && witness != file.namesOf(Directive.WITNESS).contains(name)) {
       throw newcomer.failure(
           witness
               ? "ha.cf lists it as a node; to change its role, edit ha.cf and run ha apply"

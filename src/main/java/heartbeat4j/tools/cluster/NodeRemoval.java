@@ -2,6 +2,7 @@ package heartbeat4j.tools.cluster;
 
 import heartbeat4j.config.ConfigFiles;
 import heartbeat4j.config.model.AuthKeys;
+import heartbeat4j.config.model.Directive;
 import heartbeat4j.protocol.model.status.GroupStatus;
 import heartbeat4j.protocol.model.status.OpenEnum;
 import heartbeat4j.tools.agent.DaemonView;
@@ -204,9 +205,10 @@ record NodeRemoval(Coordinator coordinator, String name, boolean force) {
   static boolean leavesEnoughMembers(ClusterNode node, String departing) {
     HaCfText file = HaCfText.of(node.presentText(ConfigFiles.HA_CF));
     long members = file.members().stream().filter(it -> !it.equals(departing)).count();
-    long witnesses = file.namesOf("witness").stream().filter(it -> !it.equals(departing)).count();
+    long witnesses =
+        file.namesOf(Directive.WITNESS).stream().filter(it -> !it.equals(departing)).count();
     return (witnesses == 0 || members - witnesses >= 2)
-        && (members >= 3 || !file.namesOf("self_fence").contains("watchdog"));
+        && (members >= 3 || !file.namesOf(Directive.SELF_FENCE).contains("watchdog"));
   }
 
   /** Asks the operator, stops the departing node, and waits until its groups run on these nodes. */
@@ -293,7 +295,7 @@ record NodeRemoval(Coordinator coordinator, String name, boolean force) {
 
   private boolean canRunGroups(ClusterNode departing) {
     HaCfText file = HaCfText.of(departing.presentText(ConfigFiles.HA_CF));
-    return file.members().contains(name) && !file.namesOf("witness").contains(name);
+    return file.members().contains(name) && !file.namesOf(Directive.WITNESS).contains(name);
   }
 
   private void requireNoGroupDown(ClusterNode departing) {
@@ -336,7 +338,7 @@ record NodeRemoval(Coordinator coordinator, String name, boolean force) {
     HaCfText file = HaCfText.of(nodes.getFirst().wanted.get(ConfigFiles.HA_CF).text());
     String fallback =
         file.members().stream()
-            .filter(it -> !file.namesOf("witness").contains(it))
+            .filter(it -> !file.namesOf(Directive.WITNESS).contains(it))
             .findFirst()
             .orElse(name);
     Function<String, Optional<String>> owner =

@@ -1,6 +1,7 @@
 package heartbeat4j.tools.cluster;
 
 import heartbeat4j.config.ConfigFiles;
+import heartbeat4j.config.model.Directive;
 import heartbeat4j.tools.agent.NodeFiles;
 import heartbeat4j.tools.agent.NodeNetwork;
 import heartbeat4j.tools.remote.NodeException;
@@ -55,7 +56,7 @@ final class NodeReplacement {
   void run() {
     List<String> names = futureMembers();
     List<String> witnesses =
-        HaCfText.of(coordinator.local().presentText(ConfigFiles.HA_CF)).namesOf("witness");
+        HaCfText.of(coordinator.local().presentText(ConfigFiles.HA_CF)).namesOf(Directive.WITNESS);
     boolean witness = witnesses.contains(oldName) || witnesses.contains(newName);
     NodeAddition addition = new NodeAddition(coordinator, newName, witness, force);
     Hosts hosts = lockHosts(names);

@@ -276,12 +276,9 @@ record OfflineMembers(
   }
 
   private static List<List<String>> linesOf(Agreement subject, HaCfText file) {
-    String[] keywords =
-        Directive.all().stream()
-            .filter(it -> it.agreement() == subject)
-            .map(Directive::keyword)
-            .toArray(String[]::new);
-    return file.select(it -> it.is(keywords)).stream().map(HaCfText.Line::words).toList();
+    List<Directive> directives =
+        Directive.all().stream().filter(it -> it.agreement() == subject).toList();
+    return file.select(it -> it.is(directives)).stream().map(HaCfText.Line::words).toList();
   }
 
   private static String consequenceOfDiffering(Agreement subject) {

@@ -1,5 +1,6 @@
 package heartbeat4j.tools.cluster;
 
+import heartbeat4j.config.model.Directive;
 import heartbeat4j.tools.agent.NodeNetwork;
 import heartbeat4j.tools.agent.NodeNetwork.Address;
 import heartbeat4j.tools.cluster.HaCfText.Line;
@@ -33,11 +34,11 @@ final class PeerHaCf {
     this.own = own;
     result = file;
     adapt(Line::isUnicast, file.unicastLinks().stream().flatMap(this::translateLink).toList());
-    adaptEach(it -> it.is("bcast", "udp", "mcast", "mcast6"), this::translateDevices);
-    adaptEach(it -> it.is("track_interface"), this::translateDevices);
-    adaptEach(it -> it.is("metrics"), this::translateListener);
+    adaptEach(it -> it.is(DirectiveKinds.SUBNET_LINKS), this::translateDevices);
+    adaptEach(it -> it.is(Directive.TRACK_INTERFACE), this::translateDevices);
+    adaptEach(it -> it.is(Directive.METRICS), this::translateListener);
     // Nothing shows whether this node's device would be right there.
-    keepOwn(it -> it.is("serial"));
+    keepOwn(it -> it.is(DirectiveKinds.CABLE_LINKS));
     keepFenceDevices();
   }
 
@@ -76,7 +77,7 @@ final class PeerHaCf {
 
   private Stream<Line> translateLink(List<Line> link) {
     String device = link.getFirst().word(1);
-    boolean ipv6 = link.getFirst().is("ucast6");
+    boolean ipv6 = link.getFirst().is(Directive.UCAST6);
     Optional<String> peerDevice =
         link.stream()
             .flatMap(it -> peer.addressOf(it.word(2)).stream())
@@ -135,21 +136,21 @@ final class PeerHaCf {
 
   /** A node's file often describes only the device that fences the other node. */
   private void keepFenceDevices() {
-    List<Line> agents = result.select(it -> it.is("fence_agent"));
+    List<Line> agents = result.select(it -> it.is(Directive.FENCE_AGENT));
     if (!agents.isEmpty() && agents.stream().noneMatch(it -> it.mentions(source.name()))) {
       for (Line line :
-          own.select(it -> it.is("fence_agent") && it.mentions(source.name())).reversed()) {
+          own.select(it -> it.is(Directive.FENCE_AGENT) && it.mentions(source.name())).reversed()) {
         result = result.insertAfter(agents.getLast(), line);
         kept.add(line.word(0));
       }
     }
     if (result.select(this::isStonithDeviceOfPeer).isEmpty()) {
-      keepOwn(it -> it.is("stonith", "stonith_host"));
+      keepOwn(it -> it.is(DirectiveKinds.STONITH_PLUGINS));
     }
   }
 
   private boolean isStonithDeviceOfPeer(Line line) {
-    return line.is("stonith_host")
+    return line.is(Directive.STONITH_HOST)
         && (line.word(1).equalsIgnoreCase(peer.name())
             || (line.word(1).equals("*")
                 && (line.mentions(source.name()) || !line.mentions(peer.name()))));

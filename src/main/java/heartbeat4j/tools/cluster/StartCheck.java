@@ -61,7 +61,8 @@ final class StartCheck {
    */
   static List<String> risksOfJoining(Coordinator coordinator, ClusterNode node) {
     StartCheck check = new StartCheck(coordinator);
-    List<String> witnesses = HaCfText.of(futureText(node, ConfigFiles.HA_CF)).namesOf("witness");
+    List<String> witnesses =
+        HaCfText.of(futureText(node, ConfigFiles.HA_CF)).namesOf(Directive.WITNESS);
     if (node.daemon.isEmpty() && !witnesses.contains(node.name)) {
       check.checkServices(node, resourcesOf(node));
     }

@@ -1,5 +1,6 @@
 package heartbeat4j.tools.cluster;
 
+import heartbeat4j.config.model.Directive;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -11,14 +12,14 @@ record SuccessorFencing(String oldName, String newName) {
   /** Compares one member's ha.cf before and after the replacement. */
   List<String> findRisks(HaCfText before, HaCfText after) {
     List<String> risks = new ArrayList<>();
-    for (String directive : List.of("fence_agent", "stonith_host")) {
+    for (Directive directive : DirectiveKinds.FENCE_DEVICES_WITH_NODE) {
       if (hasLineFor(before, directive, oldName) && !hasLineFor(after, directive, newName)) {
         risks.add(
             "ha.cf has a %s line for %s, but none for %s; add one here, and run the command again"
                 .formatted(directive, oldName, newName));
       }
     }
-    if (after.select(it -> it.is("stonith_host")).stream()
+    if (after.select(it -> it.is(Directive.STONITH_HOST)).stream()
         .anyMatch(it -> it.hasArgument(oldName) && !it.hasArgument(newName))) {
       risks.add(
           "a stonith_host line names %s; change it to the device of %s, and run the command again"
@@ -27,14 +28,14 @@ record SuccessorFencing(String oldName, String newName) {
     return risks;
   }
 
-  private static boolean hasLineFor(HaCfText file, String directive, String name) {
+  private static boolean hasLineFor(HaCfText file, Directive directive, String name) {
     return file.select(it -> it.is(directive)).stream()
         .anyMatch(it -> MemberEdits.withoutName(it, name).isEmpty());
   }
 
   /** The command cannot tell which device a script or a parameter file addresses. */
   List<String> findWarnings(HaCfText file) {
-    return file.select(it -> it.is("stonith", "fence_command")).stream()
+    return file.select(it -> it.is(DirectiveKinds.FENCE_DEVICES_WITHOUT_NODE)).stream()
         .map(
             it ->
                 "make sure that %s can power off %s, and no longer addresses the device of %s"

@@ -2,6 +2,7 @@ package heartbeat4j.tools.cluster;
 
 import heartbeat4j.config.ConfigFiles;
 import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.config.model.Directive;
 import heartbeat4j.config.syntax.PlainText;
 import heartbeat4j.tools.agent.NodeFile;
 import heartbeat4j.tools.agent.NodeNetwork;
@@ -124,7 +125,7 @@ record UnrelatedEdits(
       boolean related =
           line.isUnicast()
               ? isRelatedLink(line, file, other) || node.network.isNamedBy(line.word(2))
-              : line.is("stonith_host") && isRelatedDevice(line, other);
+              : line.is(Directive.STONITH_HOST) && isRelatedDevice(line, other);
       if (!related) {
         withoutSubjects(line).ifPresent(it -> lines.addAll(normalize(it)));
       }
@@ -145,7 +146,7 @@ record UnrelatedEdits(
   }
 
   private static List<String> normalize(Line line) {
-    if (line.is("node", "witness")) {
+    if (line.is(Directive.NODE, Directive.WITNESS)) {
       return line.words().stream()
           .skip(1)
           .map(it -> line.word(0) + " " + ConfigText.lowerCase(it))
