@@ -74,7 +74,8 @@ class NodeReplacementTest {
     alice.append("haresources", "bob,alice 198.51.100.101/24/lan7");
     alice.append("ha.cf", "notify nodes=bob /bin/true");
     run(apply());
-    String expected = alice.read("ha.cf").replace("bob", "dave");
+    // The cluster keeps its name, alice-bob.
+    String expected = alice.read("ha.cf").replaceAll("(?<!alice-)bob", "dave");
     bob.powerOff();
 
     run(replace("bob", "dave"));
