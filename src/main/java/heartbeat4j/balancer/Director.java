@@ -120,7 +120,7 @@ public final class Director implements AutoCloseable {
   /** The checks whose last result is unknown. */
   private final Set<ServerCheck> checksNotRun = new LinkedHashSet<>();
 
-  /** Names their servers; read on other threads. */
+  /** The warning about the real servers of {@link #checksNotRun}; read on other threads. */
   private volatile Optional<String> notRunWarning = Optional.empty();
 
   /** See {@link #failedServices}; read on other threads. */

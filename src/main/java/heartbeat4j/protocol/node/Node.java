@@ -381,14 +381,21 @@ public final class Node implements ClusterView {
     }
   }
 
-  /** Derives all decisions again from the current state. */
+  /**
+   * Derives all decisions again from the current state: first the inputs of the ownership protocol,
+   * then that protocol, then everything that acts on its result or reports it.
+   */
   private void evaluate(Moment now) {
+    // Fencing, voting and mayJoin read which peers are awaited.
     awaitedPeers.update(policy.get());
+    // An overdue feed must make this node unwilling to own groups before it requests any.
     condition.selfFence().checkPendingFeed(now);
+    // The ownership protocol builds its bundles from the result of this regrouping.
     resources.regroup(isolation.isolatedGroups(now, policy.get(), ownership.usesLegacyProtocol()));
     ownership.setPingLimits(ipfail.updatePingLimits(now));
     // Before the ownership protocol, which may let a blocked group continue to run.
     stopFailures.evaluate();
+    // Decides whether starts are blocked, and whether the next lines find a change in progress.
     condition
         .memberChange()
         .evaluate(now, stallDetector.stallFreeSince(), localStateForMemberChange());
@@ -405,8 +412,11 @@ public final class Node implements ClusterView {
     }
     pingMonitor.updateAllRepliedOrDied();
     ownership.evaluate(mayJoin());
+    // The roles, and whether a restart may begin, depend on the scripts that have just been
+    // started.
     roleNotifier.notifyChanges(ownership.isLeaving() && !ownership.phase().isRejoining());
     plannedRestart.evaluate(now);
+    // After the planned restart, which may end the process: waiting commands then get their reply.
     clusterClear.replyIfDue(now, ownership.areHeartbeatsSuspended());
     if (!outbox.isProcessEnding()) {
       ipfail.evaluate(now);
@@ -419,6 +429,7 @@ public final class Node implements ClusterView {
     membership.updateCommunicationUp();
     waits.trackAndLogLongWaits(now, Waits.currentWaits(membership, ownership));
     assessment.sampleIfDue(now);
+    // Last, so that the heartbeat has this step's claims, votes, member report and health score.
     if (heartbeatSender.sendIfDue(now, policy.get())) {
       pingAll(now);
       steadyState.onHeartbeatBuilt(now, policy.get(), heartbeatSender.hasRepeatedHeartbeat());

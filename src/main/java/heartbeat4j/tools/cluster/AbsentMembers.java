@@ -22,7 +22,10 @@ record AbsentMembers(Coordinator coordinator, Map<String, NodeException> failure
     return new NodeException(String.join("\n", report));
   }
 
-  /** Has nothing about a host that is no member: its failed login already names the remedy. */
+  /**
+   * Advises the operator what to do about each unreachable member. A host that is not a member yet,
+   * as in {@code ha node add}, gets no advice, because its login error already names the remedy.
+   */
   List<String> waysForward() {
     ClusterNode local = coordinator.local();
     Optional<DaemonView> daemon = local.control.status();
