@@ -84,7 +84,9 @@ class CommandsPageTest {
         .sorted()
         .forEach(parts::add);
     command.argGroups().forEach(it -> parts.add(it.synopsis().replace('=', ' ')));
-    command.positionalParameters().forEach(it -> parts.add(synopsis(it)));
+    command.positionalParameters().stream()
+        .filter(it -> !it.hidden())
+        .forEach(it -> parts.add(synopsis(it)));
     if (!command.subcommands().isEmpty()) {
       parts.add("[COMMAND]");
     }
