@@ -24,8 +24,7 @@ public final class ReplicaApplyCommand extends ClusterCommand {
 
   @Option(
       names = "--restart",
-      description =
-          "Also restart the servers that need it, the replicas first, without a failover.")
+      description = "Also restart the servers that need it, in a safe order, without a failover.")
   private boolean restart;
 
   @Option(names = "--dry-run", description = "Show the differences, but change nothing.")

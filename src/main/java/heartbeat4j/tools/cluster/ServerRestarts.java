@@ -81,8 +81,8 @@ record ServerRestarts(Coordinator coordinator, DatabaseGroup group, List<Cluster
       } catch (NodeException e) {
         throw new NodeException(
             e.getMessage()
-                + "\nno server with these files may start again, and a primary then fails over;"
-                + " correct them now");
+                + "\ncorrect the files now: every server that has them may fail at its next"
+                + " start, and a primary then fails over");
       }
       awaitProtection();
     }

@@ -51,7 +51,7 @@ public record UnmetCondition(Kind kind, String cause, NextStep remedy) {
     /** A kind that a later release has added. */
     OTHER(Impact.NOTHING, "%s fails a check of its server"),
     PROGRAM_REPLACED(Impact.PLANNED_MOVE, "%s runs a server program that has been replaced"),
-    RESTART_WOULD_FAIL(Impact.PLANNED_MOVE, "the server on %s could not be restarted"),
+    RESTART_WOULD_FAIL(Impact.PLANNED_MOVE, "the server on %s would fail to restart"),
     NO_SESSION(Impact.PLANNED_MOVE, "the server on %s refuses the cluster's sessions"),
     REPLAY_BEHIND(Impact.PLANNED_MOVE, "the replay on %s does not keep up"),
     REPLAY_STALLED(Impact.PLANNED_MOVE, "the replay on %s is held up"),
