@@ -131,6 +131,33 @@ class DeviceReleaseIT {
     }
   }
 
+  @Test
+  void aStopEndsItsOwnMountsAndUsersButNotThoseOfADiskWithALongerName() throws IOException {
+    try (DiskImage disk = new DiskImage();
+        DiskImage longer = new DiskImage();
+        Cluster cluster = Cluster.build(Pair.BOTH_HEARTBEAT4J, "off", 1)) {
+      LabHost owner = cluster.primary;
+      prepare(cluster, disk, "Filesystem::/dev/shm/vg-data::%s::ext4".formatted(DATA));
+      longer.attach(owner, DISK + "2");
+      for (LabHost host : cluster.lab.hosts()) {
+        shell(host, "mount -t tmpfs tmpfs /dev/shm && cp -aL %s /dev/shm/vg-data".formatted(DISK));
+      }
+      shell(owner, "cp -aL %s2 /dev/shm/vg-data-2".formatted(DISK));
+      shell(owner, "mkdir %1$s2 && mount /dev/shm/vg-data-2 %1$s2".formatted(DATA));
+      start(cluster);
+      shell(owner, "mkdir '/run/a b' && mount --bind %s/lost+found '/run/a b'".formatted(DATA));
+      startHolder(cluster, owner, "cd '/run/a b' && exec sleep 600");
+      startHolder(cluster, owner, "cd " + DATA + "2 && exec sleep 600");
+
+      owner.command("hb_standby").mustSucceed();
+
+      awaitRunning(cluster, cluster.secondary);
+      assertEquals(1, disk.countOpenFileSystems());
+      shell(
+          owner, "findmnt %s2 && grep -x sleep /proc/$(cat /run/holder.pid)/comm".formatted(DATA));
+    }
+  }
+
   /** The standby's mounts are read-only and skip the journal, so that they damage nothing. */
   @Test
   void aMountOnTheStandbyBlocksNothingAndIsNeverAdopted() throws IOException {
