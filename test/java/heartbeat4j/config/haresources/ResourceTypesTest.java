@@ -165,6 +165,21 @@ class ResourceTypesTest {
   }
 
   @Test
+  void aMountBelowThatOfAnotherGroupCausesAWarning() {
+    host.files.put(AGENTS + "Filesystem", FileKind.EXECUTABLE);
+    String outer = "Filesystem::/dev/sdb::/srv/data/";
+    String inner = " Filesystem::/dev/sdc::/srv/data/books";
+
+    assertEquals(1, countNestedMounts(outer + "\nprimary" + inner));
+    assertEquals(0, countNestedMounts(outer + inner));
+    assertEquals(0, countNestedMounts(outer + "\nprimary Filesystem::/dev/sdc::/srv/data2"));
+  }
+
+  private long countNestedMounts(String lines) {
+    return warnings(lines).stream().filter(it -> it.contains("also unmounts")).count();
+  }
+
+  @Test
   void aSecondFloatingIpIsReportedOnlyOnDigitalOcean() {
     host.scripts.add("floatip");
     host.files.put("/etc/ha.d/floatip.conf", FileKind.PLAIN);

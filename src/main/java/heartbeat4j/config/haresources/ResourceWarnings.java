@@ -184,10 +184,33 @@ final class ResourceWarnings {
   /** Runs the checks that need the whole file. */
   void runWholeFileChecks(List<Group> groups) {
     checkOverlappingGroups(groups);
+    groups.forEach(inner -> groups.forEach(outer -> checkNestedMounts(inner, outer)));
     databases.checkOtherServices();
     OwnAddresses.check(draft, addresses.virtualIps());
     addresses.checkRoutes();
     draft.addressFaults.addAll(addresses.faults());
+  }
+
+  /** A file system cannot be unmounted without the mounts below it. */
+  private void checkNestedMounts(Group inner, Group outer) {
+    List<String> own = mountPoints(inner);
+    for (String top : mountPoints(outer)) {
+      if (!own.contains(top) && own.stream().anyMatch(it -> it.startsWith(top + "/"))) {
+        places
+            .get(inner.name().text())
+            .warn(
+                "the stop of the group %s also unmounts this group's file system below %s;"
+                    + " put both on one line, or mount it elsewhere",
+                ConfigText.quoted(outer.name().text()), ConfigText.quoted(top));
+      }
+    }
+  }
+
+  private static List<String> mountPoints(Group group) {
+    return group.resources().stream()
+        .flatMap(it -> ResourceIdentity.withMountPoint(it).stream().skip(1))
+        .map(ResourceIdentity::name)
+        .toList();
   }
 
   /** Heartbeat merges two lines if the first resource of one also occurs in the other. */
