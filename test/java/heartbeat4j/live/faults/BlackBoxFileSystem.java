@@ -32,7 +32,7 @@ public final class BlackBoxFileSystem implements AutoCloseable {
     cluster.failOn(client::overlap);
   }
 
-  /** Plays a move that lasts until the writer's stop waits, and then requires the takeover. */
+  /** Plays a fault that lasts until the writer's stop waits, and then requires the takeover. */
   void holdUntilStopWaits(DiskFault fault) {
     cluster.await("no group is starting or stopping", box.shortages::isSettled);
     LabHost owner = cluster.writer();

@@ -116,7 +116,7 @@ class BlackBoxIT {
       box.cluster.start();
 
       box.fileSystem.holdUntilStopWaits(hold(Kind.FROZEN_FILE_SYSTEM, Demand.MOVE));
-      box.fileSystem.holdUntilStopWaits(hold(Kind.MOUNT_NAMESPACE, Demand.MOVE));
+      box.fileSystem.holdUntilStopWaits(hold(Kind.MOUNT_NAMESPACE, Demand.MONITOR));
       box.play(hold(Kind.FROZEN_FILE_SYSTEM, Demand.PEER_FAILURE));
 
       assertEquals(3, box.fileSystem.holds());
