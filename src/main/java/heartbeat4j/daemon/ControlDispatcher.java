@@ -76,6 +76,11 @@ final class ControlDispatcher implements ControlHandler {
           new PendingRequest(copy, context::now, () -> SocketHangup.isClosed(client), reply),
           ending);
     } else {
+      if (request instanceof ControlRequest.Standby
+          || request instanceof ControlRequest.Move
+          || request instanceof ControlRequest.Administer) {
+        components.hostProblemRelay().awaitSearch();
+      }
       ControlRequest resolved = labelTranslator().resolve(request);
       dispatch(
           resolved,

@@ -420,8 +420,8 @@ final class DaemonComponents implements LinkListener {
   }
 
   List<StatusDocument.Helper> helperStatusRows(List<Status.Fence> pendingFences, Engine engine) {
-    List<StatusDocument.Helper> helpers =
-        new ArrayList<>(services.statusRows(pendingFences, engine));
+    List<StatusDocument.Helper> helpers = new ArrayList<>(hostProblemRelay.statusRows());
+    helpers.addAll(services.statusRows(pendingFences, engine));
     helpers.addAll(metrics.statusRow().stream().toList());
     helpers.addAll(diskCheck.statusRows());
     helpers.addAll(storage.statusRows());

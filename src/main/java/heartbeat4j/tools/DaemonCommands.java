@@ -4,6 +4,7 @@ import heartbeat4j.daemon.control.CommandInvocation;
 import heartbeat4j.daemon.control.ControlRequest;
 import heartbeat4j.daemon.control.ControlResult;
 import heartbeat4j.daemon.control.clientapi.InProcessCommands;
+import heartbeat4j.tools.admin.WaitReasons;
 import heartbeat4j.tools.common.ExitCode;
 import heartbeat4j.tools.common.HaLog;
 import heartbeat4j.tools.common.OperatorRequest;
@@ -82,8 +83,16 @@ final class DaemonCommands implements InProcessCommands {
     String name = invocation.arguments().getFirst();
     List<String> arguments = invocation.arguments().subList(1, invocation.arguments().size());
     if (!name.equals("status")) {
-      return parseRequest(name, arguments)
-          .map(request -> RequestSender.send(request, daemon, out, err));
+      Optional<ExitCode> code =
+          parseRequest(name, arguments).map(it -> RequestSender.send(it, daemon, out, err));
+      if (name.equals("move") && code.equals(Optional.of(ExitCode.OK))) {
+        queryStatusUnlessTooLarge(daemon)
+            .flatMap(answer -> WaitReasons.queryStatus(_ -> answer))
+            .flatMap(
+                it -> WaitReasons.ofHeldGroup(it, parseMove(arguments).orElseThrow().operand(0)))
+            .ifPresent(reason -> err.println("ha: the move has to wait: " + reason));
+      }
+      return code;
     }
     return StatusOptions.parse(arguments, invocation.coloured())
         .flatMap(
@@ -101,11 +110,15 @@ final class DaemonCommands implements InProcessCommands {
     return large ? Optional.empty() : Optional.of(result);
   }
 
+  private static Optional<SimpleArguments> parseMove(List<String> arguments) {
+    return SimpleArguments.parse(arguments, 2, "--until=", "--reason=");
+  }
+
   /** Empty for other subcommands, and for arguments that need picocli. */
   private static Optional<OperatorRequest> parseRequest(String name, List<String> arguments) {
     return switch (name) {
       case "move" ->
-          SimpleArguments.parse(arguments, 2, "--until=", "--reason=")
+          parseMove(arguments)
               .map(
                   parsed ->
                       OperatorRequest.move(

@@ -28,9 +28,9 @@ class ReadOnlyCheckTest {
       String configured, String type, String actual, boolean fails) {
     List<Mount> table =
         List.of(
-            new Mount("0:40", "/srv", "tmpfs", "hidden", "ro,ro"),
-            new Mount("8:17", "/srv", type, "/dev/sdb1", actual),
-            new Mount("8:33", "/srv/archive", "ext4", "/dev/sdc1", "ro,ro"));
+            new Mount("0:40", "/srv", "tmpfs", "hidden", "ro,ro", ""),
+            new Mount("8:17", "/srv", type, "/dev/sdb1", actual, ""),
+            new Mount("8:33", "/srv/archive", "ext4", "/dev/sdc1", "ro,ro", ""));
     MountSettings settings = new MountSettings("/dev/sdb1", "/srv", "", configured);
 
     assertEquals(fails, ReadOnlyCheck.findFailure(settings, table, _ -> false).isPresent());

@@ -31,6 +31,8 @@ class DeviceReleaseIT {
   private static final String IN_CONTAINER = "in the mount namespace of process";
   private static final String END_HOLDER = "kill $(cat /run/holder.pid)";
 
+  private static final String DISK_HELD = StatusProblem.Code.DISK_HELD.id();
+
   private final List<String> written = new ArrayList<>();
 
   @BeforeEach
@@ -59,7 +61,14 @@ class DeviceReleaseIT {
       awaitRunning(cluster, one);
 
       startHolder(cluster, one, CONTAINER);
-      moveAfterRelease(cluster, disk, one, IN_CONTAINER, END_HOLDER);
+      assertTrue(one.command("ha", "disable", "Svc::p").exit() != 0);
+      one.command("hb_standby").mustSucceed();
+      one.awaitLog("waits for the holder of its disk");
+      assertTrue(status(one).contains(IN_CONTAINER));
+      cluster.lab.await("the peer warns too", () -> status(other).contains(DISK_HELD));
+      assertEquals(List.of(one.name()), cluster.owners("s"));
+      shell(one, END_HOLDER);
+      awaitRunning(cluster, other);
 
       shell(other, "fsfreeze -f " + DATA);
       try {
@@ -108,10 +117,11 @@ class DeviceReleaseIT {
       cluster.lab.hosts().forEach(host -> writeParameters(host, DISK));
       prepare(cluster, disk, "OCF::Filesystem::data");
       start(cluster);
-      startHolder(cluster, owner, CONTAINER);
       writeParameters(owner, "/dev/replacement");
+      owner.setBehavior("s", "stop", "sleep", "3");
 
       owner.command("hb_standby").mustSucceed();
+      startHolder(cluster, owner, CONTAINER);
 
       owner.awaitLog("Resource STOP failure");
       awaitHolder(cluster, owner, IN_CONTAINER);
@@ -231,6 +241,7 @@ class DeviceReleaseIT {
     owner.command("hb_standby").mustSucceed();
 
     awaitHolder(cluster, owner, holder);
+    awaitHolder(cluster, owner, "the stop fails and");
     assertStaysOn(cluster, disk, owner);
 
     shell(owner, release);

@@ -3,6 +3,7 @@ package heartbeat4j.sim.checks;
 import static heartbeat4j.sim.checks.Exemption.ADDRESS_IN_MAINTENANCE;
 import static heartbeat4j.sim.checks.Exemption.EARLIER_VERSION;
 import static heartbeat4j.sim.checks.Exemption.SETTING_POSTPONED;
+import static heartbeat4j.sim.checks.Exemption.STANDBY_WITH_HELD_DISK;
 import static heartbeat4j.sim.checks.Verifier.require;
 
 import heartbeat4j.protocol.model.AdminSetting;
@@ -99,10 +100,14 @@ public final class AdminSafety {
     boolean maintenance = wasInMaintenance(machine, group, isAddress ? decided : world.now());
     boolean disabled = disk.wasActiveBefore(Kind.DISABLED, target, decided);
     boolean standby = disk.wasActiveBefore(Kind.STANDBY, machine.name().text(), decided);
+    boolean held =
+        TiedLines.sharingResourcesOrNode(machine.groups(), slot.line()).stream()
+            .anyMatch(it -> machine.heldDisks().contains(it.name()));
     Verifier verifier = world.verifier();
     require(
         !(maintenance || disabled || standby)
             || verifier.excuse(SETTING_POSTPONED, postponed && !maintenance && !disabled)
+            || verifier.excuse(STANDBY_WITH_HELD_DISK, held && !maintenance && !disabled)
             || verifier.excuse(ADDRESS_IN_MAINTENANCE, postponed && slot.isAddress())
             || verifier.excuse(EARLIER_VERSION, world.mayUseHeartbeat3Protocol()),
         "%s starts %s at %s s against %s",

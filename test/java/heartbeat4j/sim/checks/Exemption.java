@@ -121,6 +121,8 @@ public enum Exemption {
   SETTING_POSTPONED(
       "`ha standby`, `ha disable` and changes of the group in haresources take effect when"
           + " maintenance ends."),
+  STANDBY_WITH_HELD_DISK(
+      "While standby waits for a holder, the node still restarts a failed service."),
   KEPT_BY_OUTDATED_NODE("It keeps a group that it already runs"),
 
   // ---- the status ----

@@ -264,7 +264,8 @@ class VerdictTest {
     bob.input(
         it ->
             it.onHostExamined(
-                bob.moment(), new Event.HostExamined(Optional.empty(), Set.of(WEB.name()))));
+                bob.moment(),
+                new Event.HostExamined(Optional.empty(), Set.of(WEB.name()), Set.of())));
     run(2);
 
     assertEquals(List.of(Code.NO_STANDBY), codes(alice));

@@ -47,7 +47,9 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Random;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Plays one scenario file: settings, then commands, each followed by its expected transcript.
@@ -309,6 +311,7 @@ public final class Scenario {
       case "ha" -> administer(words);
       // by-hand RESOURCE on MACHINE: an operator starts it
       case "by-hand" -> startByHand(Resource.parse(words[1]), machine(words[3]));
+      case "held" -> reportHeldDisks(words);
       case "takeover" -> submit(words[1], new OperatorCommand.Takeover(words[2]));
       case "cut", "isolate", "mtu", "heal", "unplug", "plug", "lose", "lag", "replay" ->
           changeNetwork(words);
@@ -446,6 +449,12 @@ public final class Scenario {
         words[4],
         new OperatorCommand.Move(
             new GroupName(words[1]), machine(words[2]).name(), Duration.ZERO, ""));
+  }
+
+  /** held NODE [GROUP...]: the groups whose disks have a lasting holder there. */
+  private void reportHeldDisks(String... words) {
+    machine(words[1])
+        .reportHeldDisks(new TreeSet<>(Stream.of(words).skip(2).map(GroupName::new).toList()));
   }
 
   /** Reports other evidence about a host whose heartbeats do not arrive. */

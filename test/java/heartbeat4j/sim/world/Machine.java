@@ -12,7 +12,9 @@ import heartbeat4j.protocol.model.policy.Policy;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.protocol.model.status.HostProblem;
 import heartbeat4j.protocol.model.status.Status;
+import heartbeat4j.protocol.model.status.StatusProblem.Code;
 import heartbeat4j.protocol.model.step.Event;
 import heartbeat4j.protocol.model.step.MemberState;
 import heartbeat4j.protocol.model.step.RequestId;
@@ -31,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -563,6 +566,22 @@ public final class Machine {
 
   public void input(Consumer<Engine> event) {
     daemon.ifPresent(d -> d.input(() -> d.engine().ifPresent(event)));
+  }
+
+  /** Reports the groups whose disks have a holder that their stop would not end. */
+  public void reportHeldDisks(Set<GroupName> groups) {
+    Optional<HostProblem> problem =
+        groups.stream().findAny().map(_ -> HostProblem.warning(Code.DISK_HELD, name.text()));
+    input(
+        engine -> {
+          daemon.ifPresent(it -> it.heldDisks = groups);
+          engine.onHostExamined(moment(), new Event.HostExamined(problem, Set.of(), groups));
+        });
+  }
+
+  /** The last report of held disks that the present daemon has received. */
+  public Set<GroupName> heldDisks() {
+    return daemon.map(it -> it.heldDisks).orElse(Set.of());
   }
 
   // ---- for its process ----

@@ -47,6 +47,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -103,6 +104,7 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
   private long warmUpStartedAt;
   private long warmUpNanos = WARM_UP;
   private boolean gone;
+  Set<GroupName> heldDisks = Set.of();
   private boolean shuttingDown;
   private boolean needsNewGeneration;
   private long wakePlanned = -1;

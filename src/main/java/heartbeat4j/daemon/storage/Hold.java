@@ -3,7 +3,12 @@ package heartbeat4j.daemon.storage;
 import heartbeat4j.linux.ByteText;
 import heartbeat4j.linux.storage.BlockDevice;
 import heartbeat4j.protocol.model.ScriptText;
+import heartbeat4j.protocol.model.policy.StopFailure;
+import heartbeat4j.protocol.model.status.HelperStatus;
+import heartbeat4j.protocol.model.status.StatusDocument.Helper;
+import heartbeat4j.protocol.model.status.StatusProblem.Code;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 
 /**
@@ -13,6 +18,8 @@ import java.util.List;
  * @param holder a clause that says what keeps it in use
  */
 record Hold(String device, String holder) {
+  static final String OUTLASTS_STOP = "a stop would not end that, so planned moves wait";
+
   /** Further holders are only counted. */
   private static final int HOLDERS_MAX = 3;
 
@@ -50,6 +57,26 @@ record Hold(String device, String holder) {
   private static String printable(String bytes) {
     String text = new String(ByteText.toBytes(bytes), StandardCharsets.UTF_8);
     return ScriptText.stripTerminalControls(text).replace('\n', ' ');
+  }
+
+  /** What happens if a stop, which begins now, waits in vain. */
+  static String describeOutlook(Duration limit, StopFailure action) {
+    return "unless that ends by %tT, the stop fails and %s"
+        .formatted(
+            System.currentTimeMillis() + limit.toMillis(),
+            switch (action) {
+              case REBOOT -> "this node reboots";
+              case FENCE_ME -> "this node is fenced";
+              case BLOCK -> "the group stays down";
+            });
+  }
+
+  Hold with(String consequence) {
+    return new Hold(device, holder + "; " + consequence);
+  }
+
+  Helper toStatusRow(Code code) {
+    return Helper.failed(code, "device " + device, HelperStatus.IN_USE, holder);
   }
 
   String describe() {

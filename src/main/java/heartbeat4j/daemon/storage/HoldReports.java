@@ -3,7 +3,6 @@ package heartbeat4j.daemon.storage;
 import heartbeat4j.protocol.model.Notice;
 import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.model.resource.ResourceKey;
-import heartbeat4j.protocol.model.status.HelperStatus;
 import heartbeat4j.protocol.model.status.StatusDocument.Helper;
 import heartbeat4j.protocol.model.status.StatusProblem.Code;
 import java.time.Duration;
@@ -60,10 +59,7 @@ final class HoldReports {
     return current().values().stream()
         .map(Report::hold)
         .distinct()
-        .map(
-            it ->
-                Helper.failed(
-                    Code.DEVICE_IN_USE, "device " + it.device(), HelperStatus.IN_USE, it.holder()))
+        .map(it -> it.toStatusRow(Code.DEVICE_IN_USE))
         .toList();
   }
 

@@ -6,12 +6,15 @@ import heartbeat4j.linux.storage.FreezeProbes;
 import heartbeat4j.linux.threads.Threads;
 import heartbeat4j.protocol.model.Durations;
 import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.resource.JobId;
 import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.model.resource.ResourceStatus;
 import heartbeat4j.protocol.model.resource.ScriptResult;
 import heartbeat4j.protocol.model.resource.Verb;
 import heartbeat4j.protocol.model.status.StatusDocument;
+import heartbeat4j.protocol.model.status.StatusProblem.Code;
 import heartbeat4j.protocol.model.step.Action;
 import heartbeat4j.protocol.model.step.Action.RunScript.Purpose;
 import java.nio.file.Path;
@@ -19,6 +22,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -86,16 +90,26 @@ public final class StorageGuard implements AutoCloseable {
       Map<String, String> environment,
       Script script,
       Consumer<ScriptResult> whenDone) {
-    var reader = new MountSettingsReader(environment);
-    var subject =
-        new MountInspector.Subject(
-            job.resource(),
-            ConfiguredMounts.around(job.resource(), policy),
-            reader,
-            /* mayScan= */ job.purpose() == Purpose.TRANSITION);
-    Call call = new Call(job, new MountInspector(shared, subject), reader, script, whenDone);
+    Call call = new Call(job, policy, new MountSettingsReader(environment), script, whenDone);
     calls.put(job.job(), call);
     call.startThread();
+  }
+
+  /** A row for each group whose disk has a holder that its stop would not end. */
+  public Map<GroupName, StatusDocument.Helper> findLastingHolds(Policy policy, Path scripts) {
+    Map<GroupName, StatusDocument.Helper> rows = new TreeMap<>();
+    for (MountRecords.Entry entry : shared.records().matching(_ -> true)) {
+      for (Group line : policy.groups()) {
+        line.resources().stream()
+            .filter(it -> it.key().what().equals(entry.resource()))
+            .map(it -> ConfiguredMounts.around(it, policy).findHolders(entry.device(), scripts))
+            .filter(holders -> !holders.isEmpty())
+            .map(holders -> Hold.by(entry.device(), holders).with(Hold.OUTLASTS_STOP))
+            .map(hold -> hold.toStatusRow(Code.DISK_HELD))
+            .forEach(row -> rows.put(line.name(), row));
+      }
+    }
+    return rows;
   }
 
   /** Ends the wait of a call. Its script does not begin after this, but may be running. */
@@ -125,18 +139,23 @@ public final class StorageGuard implements AutoCloseable {
     private final MountInspector inspector;
     private final MountSettingsReader reader;
     private final Script script;
+    private final String outlook;
     private final Consumer<ScriptResult> whenDone;
     private final long beganNanos = System.nanoTime();
     private boolean cancelled;
 
     Call(
         Action.RunScript job,
-        MountInspector inspector,
+        Policy policy,
         MountSettingsReader reader,
         Script script,
         Consumer<ScriptResult> whenDone) {
+      ConfiguredMounts mounts = ConfiguredMounts.around(job.resource(), policy);
+      boolean mayScan = job.purpose() == Purpose.TRANSITION;
+      var subject = new MountInspector.Subject(job.resource(), mounts, reader, mayScan);
       this.job = job;
-      this.inspector = inspector;
+      this.inspector = new MountInspector(shared, subject);
+      this.outlook = Hold.describeOutlook(job.limit(), policy.fencing().stopFailure());
       this.reader = reader;
       this.script = script;
       this.whenDone = whenDone;
@@ -288,7 +307,8 @@ public final class StorageGuard implements AutoCloseable {
         Thread.sleep(POLL_INTERVAL);
         // The first check alone is not reported, because the kernel often needs a moment.
         hold = check.findHold();
-        hold.ifPresent(it -> reports.report(job.resource(), it));
+        hold.map(it -> job.verb() == Verb.STOP ? it.with(outlook) : it)
+            .ifPresent(it -> reports.report(job.resource(), it));
       }
       return hold;
     }

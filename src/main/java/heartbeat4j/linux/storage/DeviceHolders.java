@@ -13,6 +13,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -38,25 +39,36 @@ public final class DeviceHolders {
   /** As {@link #findMounts(BlockDevice)}, among the processes of this container. */
   public static List<String> findMountsInContainer(BlockDevice device) {
     Optional<String> own = readLink(SELF.resolve(UTS_NAMESPACE));
-    return findMounts(
-        device,
-        processes().stream()
-            .filter(it -> readLink(it.resolve(UTS_NAMESPACE)).equals(own))
-            .toList());
+    return findMounts(device, (process, _) -> readLink(process.resolve(UTS_NAMESPACE)).equals(own));
   }
 
   /** Its mounts in all namespaces that have a process, and the devices that are built on it. */
   public static List<String> findMounts(BlockDevice device) {
-    return findMounts(device, processes());
+    return findMounts(device, (_, _) -> true);
   }
 
-  private static List<String> findMounts(BlockDevice device, List<Path> processes) {
+  /** Its mounts that would outlast an unmount here, except in the cgroups that end before it. */
+  public static List<String> findLastingMounts(BlockDevice device, Predicate<String> ends) {
+    List<Mount> own = mountsOf(device, SELF);
+    return findMounts(
+        device,
+        (process, mount) ->
+            !process.equals(SELF)
+                && !own.isEmpty()
+                && own.stream().noneMatch(mount::follows)
+                && !ends.test(readText(process.resolve("cgroup"))));
+  }
+
+  /** The filter gets each mount with the first process of its namespace. */
+  private static List<String> findMounts(BlockDevice device, BiPredicate<Path, Mount> filter) {
     List<String> found = new ArrayList<>();
     Set<String> namespaces = new HashSet<>();
-    for (Path process : Stream.concat(Stream.of(SELF), processes.stream()).toList()) {
+    for (Path process : Stream.concat(Stream.of(SELF), processes().stream()).toList()) {
       if (readLink(process.resolve("ns/mnt")).filter(namespaces::add).isPresent()) {
         String place = process.equals(SELF) ? "" : " in the mount namespace of " + name(process);
-        mountOf(device, process)
+        mountsOf(device, process).stream()
+            .filter(it -> filter.test(process, it))
+            .findFirst()
             .ifPresent(it -> found.add("it is mounted at " + it.directory() + place));
       }
     }
@@ -64,11 +76,11 @@ public final class DeviceHolders {
     return found;
   }
 
-  private static Optional<Mount> mountOf(BlockDevice device, Path process) {
+  private static List<Mount> mountsOf(BlockDevice device, Path process) {
     try {
-      return Mount.readTable(process).stream().filter(device::isSourceOf).findFirst();
+      return Mount.readTable(process).stream().filter(device::isSourceOf).toList();
     } catch (IOException _) {
-      return Optional.empty();
+      return List.of();
     }
   }
 
@@ -135,11 +147,15 @@ public final class DeviceHolders {
   }
 
   private static String name(Path process) {
-    String name = "process " + process.getFileName();
+    return "process %s (%s)".formatted(process.getFileName(), readText(process.resolve("comm")));
+  }
+
+  /** Empty if the file cannot be read. */
+  public static String readText(Path file) {
     try {
-      return name + " (" + Files.readString(process.resolve("comm"), ISO_8859_1).strip() + ")";
+      return Files.readString(file, ISO_8859_1).strip();
     } catch (IOException _) {
-      return name;
+      return "";
     }
   }
 

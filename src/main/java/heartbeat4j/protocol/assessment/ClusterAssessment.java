@@ -12,6 +12,7 @@ import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.model.status.Finding;
 import heartbeat4j.protocol.model.status.Finding.Kind;
 import heartbeat4j.protocol.model.status.HostProblem;
+import heartbeat4j.protocol.model.status.StatusProblem.Code;
 import heartbeat4j.protocol.model.step.Event;
 import heartbeat4j.protocol.model.step.Outbox;
 import heartbeat4j.protocol.ownership.ConfigMismatches;
@@ -286,8 +287,9 @@ public final class ClusterAssessment {
   }
 
   private static Finding peerProblemFinding(NodeName peer, HostProblem problem) {
+    Kind warning = problem.code().equals(Code.DISK_HELD.id()) ? Kind.DISK_HELD : Kind.PEER_WARNING;
     return new Finding(
-        problem.critical() ? Kind.PEER_CRITICAL : Kind.PEER_WARNING,
+        problem.critical() ? Kind.PEER_CRITICAL : warning,
         peer.text(),
         "node %s reports the problem %s".formatted(peer, problem.describe()));
   }

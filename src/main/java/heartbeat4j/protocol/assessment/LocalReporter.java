@@ -51,10 +51,11 @@ final class LocalReporter {
 
   void onHostExamined(Event.HostExamined result) {
     host = result;
+    condition.admin().setHeldGroups(result.held());
   }
 
   void continueFrom(LocalReporter previous) {
-    host = previous.host;
+    onHostExamined(previous.host);
   }
 
   void trackIncompleteReload(Moment now) {

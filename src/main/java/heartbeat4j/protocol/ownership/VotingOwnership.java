@@ -405,7 +405,8 @@ public final class VotingOwnership implements OwnershipProtocol {
     Optional<PeerOwnershipState> onlyPeer = electorate.onlyPeer().filter(_ -> phase().isStable());
     onlyPeer.ifPresent(other -> resourceSets.logPeerLoss(now, other));
     logQuorumChange();
-    if (moves.completeHandoverOfOutdatedNode(now, candidacies.all())) {
+    boolean continued = moves.continueWaitingMoves(now, phase());
+    if (moves.completeHandoverOfOutdatedNode(now, candidacies.all()) || continued) {
       dirtyGroups.markAll();
     }
     runElection();

@@ -18,6 +18,7 @@ import heartbeat4j.protocol.model.step.Action;
 import heartbeat4j.protocol.model.step.Event;
 import heartbeat4j.protocol.model.step.Outbox;
 import heartbeat4j.protocol.model.step.OwnershipReason;
+import heartbeat4j.protocol.safety.voting.AdminRules;
 import heartbeat4j.protocol.safety.voting.Bundle;
 import heartbeat4j.protocol.safety.voting.Candidacy;
 import heartbeat4j.protocol.safety.voting.ClaimState;
@@ -29,7 +30,9 @@ import heartbeat4j.protocol.safety.voting.Voting;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -48,6 +51,11 @@ public final class Moves {
   private final Function<GroupName, Optional<Candidacy>> candidacies;
   private final Transmitter transmitter;
   private final Outbox outbox;
+
+  /** The manual moves that wait for the holder of a disk. */
+  private final Map<Candidacy, Waiting> waiting = new LinkedHashMap<>();
+
+  private record Waiting(Handover handover, String detail, Moment until) {}
 
   public Moves(
       PlacementContext context,
@@ -91,6 +99,9 @@ public final class Moves {
           ? CommandResult.accepted()
           : CommandResult.refused("this node owns none of these groups");
     }
+    if (moveReason == MoveReason.FAILBACK && owned.stream().anyMatch(this::isDiskHeld)) {
+      return CommandResult.refused(AdminRules.DISK_HELD);
+    }
     List<Candidacy> movable = new ArrayList<>();
     for (Candidacy candidacy : owned) {
       if (chooseHandover(now, candidacy.claim(), moveReason).isPresent()) {
@@ -104,14 +115,46 @@ public final class Moves {
     if (movable.isEmpty()) {
       return CommandResult.refused("no other node can take over now");
     }
-    movable.forEach(
-        each ->
-            each.release(
-                now,
-                chooseHandover(now, each.claim(), moveReason),
-                moveReason.toOwnershipReason(),
-                detail));
+    for (Candidacy each : movable) {
+      Handover handover = chooseHandover(now, each.claim(), moveReason).orElseThrow();
+      releaseOrWait(now, each, handover, moveReason, detail);
+    }
     return CommandResult.accepted();
+  }
+
+  private void releaseOrWait(
+      Moment now, Candidacy group, Handover to, MoveReason reason, String detail) {
+    if (to.manual() && isDiskHeld(group)) {
+      waiting.put(group, new Waiting(to, detail, now.plus(Group.HOLDER_WAIT)));
+      outbox.log(WARN, "the move of %s waits for the holder of its disk".formatted(group.bundle()));
+    } else {
+      group.release(now, Optional.of(to), reason.toOwnershipReason(), detail);
+    }
+  }
+
+  private boolean isDiskHeld(Candidacy group) {
+    return voting.adminRules().isDiskHeld(group.claim());
+  }
+
+  /** Begins or cancels the waiting moves; returns whether the wait of one has ended. */
+  public boolean continueWaitingMoves(Moment now, Phase phase) {
+    return waiting.entrySet().removeIf(it -> endWait(now, phase, it.getKey(), it.getValue()));
+  }
+
+  private boolean endWait(Moment now, Phase phase, Candidacy group, Waiting move) {
+    if (now.hasReached(move.until) || !phase.isStable() || group.stance() != Stance.OWNING) {
+      outbox.log(WARN, "the waiting move of %s is cancelled".formatted(group.bundle()));
+      return true;
+    }
+    boolean ready =
+        !isDiskHeld(group)
+            && !electorate.memberChange().blocksStarts()
+            && adminRefusal(List.of(group), Optional.of(move.handover.to())).isEmpty()
+            && voting.eligibility().canTargetAcceptHandover(now, move.handover, group.claim());
+    if (ready) {
+      group.release(now, Optional.of(move.handover), OwnershipReason.OPERATOR, move.detail);
+    }
+    return ready;
   }
 
   /** An operator's move may also go to a peer on which the last start has failed. */
@@ -327,14 +370,11 @@ public final class Moves {
     handOverManually(now, candidacy, request.to(), request.left(), request.reason());
   }
 
-  private static void handOverManually(
+  private void handOverManually(
       Moment now, Candidacy candidacy, NodeName to, Duration lifetime, String reason) {
     String detail = "moved by an operator" + (reason.isEmpty() ? "" : ": " + reason);
-    candidacy.release(
-        now,
-        Optional.of(new Handover(to, /* manual= */ true, lifetime)),
-        OwnershipReason.OPERATOR,
-        detail);
+    Handover handover = new Handover(to, /* manual= */ true, lifetime);
+    releaseOrWait(now, candidacy, handover, MoveReason.OPERATOR, detail);
   }
 
   /** Sends hb_takeover to the peer and to the local handlers. */

@@ -9,6 +9,7 @@ import heartbeat4j.protocol.model.message.OwnershipReport.Handover;
 import heartbeat4j.protocol.model.policy.Failback;
 import heartbeat4j.protocol.resources.FlapDamping;
 import heartbeat4j.protocol.resources.GroupRunner;
+import heartbeat4j.protocol.safety.voting.AdminRules;
 import heartbeat4j.protocol.safety.voting.Candidacy;
 import heartbeat4j.protocol.safety.voting.ClaimState;
 import heartbeat4j.protocol.safety.voting.Electorate;
@@ -154,6 +155,10 @@ public final class Preemption {
         advantage > toleratedAdvantage ? evaluateHealthMove(now, advantage) : evaluateFailback(now);
     if (deferralReason.isEmpty() && move.isPresent() && !now.hasReached(retryAt)) {
       deferralReason = "its last stop failed";
+    }
+    boolean optional = move.isPresent() && advantage < HealthPenalty.UNHEALTHY;
+    if (optional && context.voting().adminRules().isDiskHeld(claim)) {
+      deferralReason = AdminRules.DISK_HELD;
     }
     if (move.isPresent() && !deferralReason.isEmpty()) {
       if (previousDeferral.isEmpty() && !claim.bundle().isEmpty()) {

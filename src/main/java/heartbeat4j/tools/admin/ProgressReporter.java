@@ -3,6 +3,7 @@ package heartbeat4j.tools.admin;
 import heartbeat4j.daemon.control.ControlRequest;
 import heartbeat4j.daemon.control.DaemonEndpoint;
 import heartbeat4j.daemon.control.status.StatusJson;
+import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.status.AdminView;
 import heartbeat4j.protocol.model.status.GroupStatus;
 import heartbeat4j.protocol.model.status.OpenEnum;
@@ -120,7 +121,10 @@ public final class ProgressReporter {
       }
       Optional<GroupView> pendingGroup = goal.firstPendingGroup(status.get());
       Optional<String> replica = WaitReasons.ofFormerPrimary(before, status.get());
-      if (isClusterChanging(status.get())) {
+      Optional<String> holder = pendingGroup.flatMap(it -> WaitReasons.heldDisk(status.get(), it));
+      boolean awaitsHolder =
+          holder.isPresent() && now - firstPollNanos < Group.HOLDER_WAIT.toNanos();
+      if (awaitsHolder || isClusterChanging(status.get())) {
         lastBusyAt = now;
       } else if (pendingGroup.isEmpty()) {
         boolean lastPoll = now - startNanos >= timeout.minusSeconds(1).toNanos();
@@ -130,10 +134,11 @@ public final class ProgressReporter {
         }
       } else if (now - lastBusyAt >= GRACE.toNanos()) {
         onError.accept(
-            "failed: group %1$s is %2$s; see: ha explain %1$s"
+            "failed: group %1$s is %2$s%3$s; see: ha explain %1$s"
                 .formatted(
                     pendingGroup.get().displayName(),
-                    describeState(status.get(), pendingGroup.get())));
+                    describeState(status.get(), pendingGroup.get()),
+                    holder.map(it -> "; " + it).orElse("")));
         return ExitCode.FAILURE;
       }
       reason = status.get().labels().applyTo(waitReason(status.get(), pendingGroup, replica));
@@ -152,6 +157,7 @@ public final class ProgressReporter {
       StatusDocument status, Optional<GroupView> pendingGroup, Optional<String> replica) {
     return pendingGroup
         .flatMap(group -> WaitReasons.describeActivity(status, group))
+        .or(() -> pendingGroup.flatMap(group -> WaitReasons.heldDisk(status, group)))
         .or(() -> WaitReasons.of(status))
         .or(() -> pendingGroup.map(it -> "group " + it.name() + " is not in the requested state"))
         .orElse(replica.orElse(UNSETTLED));

@@ -195,8 +195,12 @@ public final class SettingCommands {
       return applySetting("standby", node, true, expiry.time(), this::evacuationGoal);
     }
 
+    private String nodeName(StatusDocument status) {
+      return status.findNode(node).map(StatusDocument.Node::name).orElse(status.self());
+    }
+
     private Goal evacuationGoal(StatusDocument before) {
-      String name = before.findNode(node).map(StatusDocument.Node::name).orElse(before.self());
+      String name = nodeName(before);
       List<String> groups =
           WaitGoals.groupsMatching(
               before,
@@ -226,7 +230,9 @@ public final class SettingCommands {
                       && !status.isDisabled(it)
                       && !status.admin().unmanaged().contains(it.name()));
       return unplaced.isEmpty()
-          ? super.warnings(status)
+          ? WaitReasons.heldDisk(status, nodeName(status))
+              .map(it -> List.of("the move has to wait: " + it))
+              .orElse(super.warnings(status))
           : List.of("no node can run these groups now: " + String.join(", ", unplaced));
     }
   }

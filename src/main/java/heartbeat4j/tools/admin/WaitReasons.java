@@ -9,6 +9,7 @@ import heartbeat4j.protocol.model.status.DatabaseStatus;
 import heartbeat4j.protocol.model.status.GroupStatus;
 import heartbeat4j.protocol.model.status.StatusDocument;
 import heartbeat4j.protocol.model.status.StatusDocument.GroupView;
+import heartbeat4j.protocol.model.status.StatusProblem.Code;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -39,6 +40,25 @@ public final class WaitReasons {
     int more = reasons.size() - REASONS_MAX;
     return Optional.of(more > 0 ? first + "; and " + more + " more" : first)
         .map(status.labels()::applyTo);
+  }
+
+  public static Optional<String> ofHeldGroup(StatusDocument status, String name) {
+    return status.findGroup(name).flatMap(group -> heldDisk(status, group));
+  }
+
+  /** The holder of a disk on the group's owner, for which a planned move may be waiting. */
+  static Optional<String> heldDisk(StatusDocument status, GroupView group) {
+    return group.cluster().owners().stream()
+        .flatMap(owner -> heldDisk(status, owner).stream())
+        .findFirst()
+        .filter(_ -> describeActivity(status, group).isEmpty());
+  }
+
+  static Optional<String> heldDisk(StatusDocument status, String node) {
+    return status.problems().stream()
+        .filter(it -> it.code() == Code.DISK_HELD && it.subject().equals(node))
+        .map(it -> it.text())
+        .findFirst();
   }
 
   /** The start or stop of this group that is in progress on any node. */
@@ -73,6 +93,7 @@ public final class WaitReasons {
         .findGroup(name)
         .filter(group -> isStartingElsewhere(status, group, target))
         .flatMap(group -> describeActivity(status, group))
+        .or(() -> ofHeldGroup(status, name))
         .map(status.labels()::applyTo);
   }
 

@@ -3,6 +3,7 @@ package heartbeat4j.protocol.model.resource;
 import static heartbeat4j.protocol.model.Invariants.check;
 
 import heartbeat4j.protocol.model.NodeName;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -16,6 +17,9 @@ import java.util.stream.Collectors;
  *     preference and excludes no other
  */
 public record Group(GroupName name, List<NodeName> order, List<Resource> resources) {
+  /** A manual move is cancelled if the group's disk is still held after this time. */
+  public static final Duration HOLDER_WAIT = Duration.ofMinutes(1);
+
   public Group {
     order = List.copyOf(order);
     resources = List.copyOf(resources);

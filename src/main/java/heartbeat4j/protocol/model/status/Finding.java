@@ -63,6 +63,8 @@ public record Finding(
     STOP_UNSAFE(Code.STOP_UNSAFE, Severity.WARNING),
     /** The subject is a node of a pair, possibly this one, that reaches too few tie-breakers. */
     TIEBREAKER_UNREACHABLE(Code.TIEBREAKER_UNREACHABLE, Severity.WARNING),
+    /** The subject is a peer on which a planned move would have to wait. */
+    DISK_HELD(Code.DISK_HELD, Severity.WARNING),
     /** The subject is a peer that reports a {@link HostProblem}. */
     PEER_WARNING(Code.PEER_PROBLEM, Severity.WARNING),
     /** The same, if that problem is critical. */

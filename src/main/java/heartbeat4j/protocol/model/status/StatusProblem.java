@@ -147,6 +147,10 @@ public record StatusProblem(
         "repair the check on %s, or correct its line in ha.cf and run `ha apply`"),
     /** Its file system should be stopped. {@code ha status} there names the holder. */
     DEVICE_IN_USE("the kernel of %s has not released a disk", "on %s, end what holds the device"),
+    /** Its group runs. Planned moves wait; a failover would wait for the stop's timeout. */
+    DISK_HELD(
+        "a stop on %s would not release a disk",
+        "on %s, end the process or container that holds the device"),
     MEMBERS_NOT_LOADED(
         "%s would start with other cluster settings than it has loaded",
         "on %s, complete the change with `ha node` or ha apply, or undo the edit; until"

@@ -107,10 +107,12 @@ public sealed interface Event {
    * The daemon has examined what the core cannot see, such as devices and files.
    *
    * @param unprepared the groups for whose start something is missing on this host
+   * @param held the groups whose disk has a holder that their stop would not end
    */
-  record HostExamined(Optional<HostProblem> problem, Set<GroupName> unprepared) implements Event {
+  record HostExamined(Optional<HostProblem> problem, Set<GroupName> unprepared, Set<GroupName> held)
+      implements Event {
     public static final HostExamined HEALTHY =
-        new HostExamined(Optional.empty(), Collections.emptySet());
+        new HostExamined(Optional.empty(), Collections.emptySet(), Collections.emptySet());
   }
 
   /** The failback window has opened or closed. */

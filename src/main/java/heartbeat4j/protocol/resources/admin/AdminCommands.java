@@ -9,6 +9,7 @@ import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.policy.Policy;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupFinder;
+import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.step.Event.OperatorCommand.Administer;
 import java.time.Duration;
 import java.util.List;
@@ -213,6 +214,10 @@ public record AdminCommands(Policy policy, boolean sameFiles, Administration adm
           "%s runs Heartbeat 3 or an earlier heartbeat4j, which would ignore this"
                   .formatted(unsupportedPeers.getFirst())
               + " command; upgrade that node first");
+    }
+    Optional<GroupName> group = settingScopes().targets().findGroup(key).map(Group::name);
+    if (key.kind() == Kind.DISABLED && group.filter(admin.heldGroups()::contains).isPresent()) {
+      return Optional.of("its stop would not release its disk; ha status names the holder to end");
     }
     boolean full = admin.settingStore().activeSettings(now).size() >= AdminSetting.ON_MAX;
     return full && !admin.settingStore().isOn(key)

@@ -84,6 +84,7 @@ public final class Administration {
   private Restrictions restrictions = Restrictions.NONE;
   private SortedSet<NodeName> awaitedNodes = new TreeSet<>();
   private Moment stepAt = Moment.NEVER;
+  private Set<GroupName> heldGroups = new TreeSet<>();
   private boolean reloaded;
   private boolean unsent;
 
@@ -281,6 +282,15 @@ public final class Administration {
       updateRestrictionsAndPersist(now, maintenance.unprobedTargets(reports));
     }
     return restrictions;
+  }
+
+  /** The groups whose stop would fail here, because something else holds their disk. */
+  public Set<GroupName> heldGroups() {
+    return heldGroups;
+  }
+
+  public void setHeldGroups(Set<GroupName> groups) {
+    heldGroups = groups;
   }
 
   /** The result of the last {@link #evaluate}. */

@@ -3,6 +3,7 @@ package heartbeat4j.protocol.safety.voting;
 import heartbeat4j.protocol.membership.Peer;
 import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.message.OwnershipReport.Stance;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.step.Wait;
 import heartbeat4j.protocol.resources.TargetState;
@@ -16,6 +17,8 @@ import java.util.Optional;
  * stop a group to protect data work as always.
  */
 public final class AdminRules {
+  public static final String DISK_HELD = "its stop would not release its disk";
+
   private final Electorate electorate;
   private final Administration administration;
   private Restrictions restrictions = Restrictions.NONE;
@@ -83,9 +86,22 @@ public final class AdminRules {
     return restrictions.standby().contains(node) ? Optional.of("is in standby") : Optional.empty();
   }
 
-  /** Whether this node must release the bundle because of standby. Maintenance postpones that. */
+  /** Whether standby releases the bundle now. Maintenance and a held disk postpone that. */
   boolean mustReleaseForStandby(ClaimState claim) {
-    return restrictions.standby().contains(electorate.self()) && !isPinnedByMaintenance(claim);
+    return restrictions.standby().contains(electorate.self())
+        && !isPinnedByMaintenance(claim)
+        && !isDiskHeld(claim);
+  }
+
+  /**
+   * Whether a planned move has to wait, because the stop would not release the bundle's disk. After
+   * a failure there is no service left to protect.
+   */
+  public boolean isDiskHeld(ClaimState claim) {
+    return (claim.stance() == Stance.OWNING || claim.stance() == Stance.FOUND)
+        && claim.bundle().anyGroupMatches(administration.heldGroups()::contains)
+        && !claim.hasFailedService()
+        && !claim.hasFailedGroup();
   }
 
   /** A disabled group stays stopped, although this node may own it. */
@@ -142,6 +158,9 @@ public final class AdminRules {
     if (isPinnedByMaintenance(claim)) {
       return "it moves with a group that is in maintenance";
     }
-    return mustReleaseForStandby(claim) ? "this node is in standby" : "";
+    if (!restrictions.standby().contains(electorate.self())) {
+      return "";
+    }
+    return isDiskHeld(claim) ? "standby waits, as " + DISK_HELD : "this node is in standby";
   }
 }

@@ -119,7 +119,7 @@ public record Eligibility(Electorate electorate, AdminRules admin, WatchdogGuard
   }
 
   /** Whether the target of the handover will take the group. */
-  boolean canTargetAcceptHandover(Moment now, Handover handover, ClaimState claim) {
+  public boolean canTargetAcceptHandover(Moment now, Handover handover, ClaimState claim) {
     return isEligible(now, handover.to(), claim)
         || (handover.manual() && onlyPeerIfReady(now, claim).equals(Optional.of(handover.to())));
   }
