@@ -37,6 +37,8 @@ public enum RunFeature {
   OFFLINE_APPLY(GUARANTEES),
   /** An operator runs {@code ha clear}. */
   CLEARS(GUARANTEES),
+  /** Containers hold the disks of running groups, so that planned moves have to wait. */
+  HELD_DISKS(GUARANTEES),
   /** Links hold their packets for many deadtimes. This needs fencing or self-fencing. */
   LONG_DELAYS(GUARANTEES),
   /** The verdict OK is tested by a shutdown under a lasting fault. */

@@ -89,6 +89,7 @@ public final class RunGenerator {
     if (add(RunFeature.DATABASE, chance(1, 4) && topology.hasMajorities())) {
       add(RunFeature.MONITORS, true);
     }
+    add(RunFeature.HELD_DISKS, chance(1, administered ? 2 : 5));
     return spec(Trial.GUARANTEES, topology, defaultMoves ? Optional.empty() : moves);
   }
 

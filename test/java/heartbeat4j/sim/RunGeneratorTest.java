@@ -38,6 +38,7 @@ class RunGeneratorTest {
     "clean-stop, 68.2",
     "long-delays, 34.1",
     "administration, 9.7",
+    "held-disks, 16.6",
     "database, 8.9",
     "ping-nodes, 7.4",
     "release-switches, 2.8",

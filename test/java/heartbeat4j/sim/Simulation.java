@@ -27,6 +27,7 @@ import heartbeat4j.sim.faults.DelayChaos;
 import heartbeat4j.sim.faults.FenceCommandChaos;
 import heartbeat4j.sim.faults.HealthChaos;
 import heartbeat4j.sim.faults.Heartbeat3Repairs;
+import heartbeat4j.sim.faults.HeldDiskChaos;
 import heartbeat4j.sim.faults.HostChaos;
 import heartbeat4j.sim.faults.LeaseChaos;
 import heartbeat4j.sim.faults.OfflineApplyChaos;
@@ -126,6 +127,7 @@ public final class Simulation {
   private final StateDirectoryChaos stateDirectories;
   private final WatchdogChaos watchdogs;
   private final ClearChaos clears;
+  private final Optional<HeldDiskChaos> heldDisks;
   private final Optional<DelayChaos> delays;
   private final Optional<DatabaseTrial> database;
   private final Timing timing;
@@ -167,6 +169,7 @@ public final class Simulation {
     this.stateDirectories = new StateDirectoryChaos(world, seed, chaos::start);
     this.watchdogs = new WatchdogChaos(world, seed);
     this.clears = new ClearChaos(world, spec);
+    this.heldDisks = ifEnabled(RunFeature.HELD_DISKS, () -> new HeldDiskChaos(world, seed));
     this.delays = ifEnabled(RunFeature.LONG_DELAYS, () -> new DelayChaos(world, seed, chaos));
     installFencing();
     this.tiebreakChaos = new TiebreakChaos(world, spec);
@@ -179,10 +182,7 @@ public final class Simulation {
     }
     this.absentNodes = drawAbsentNodes();
     this.recovery = new RecoveryCheck(world, restartChaos);
-    this.hostChaos =
-        testsGuarantees()
-            ? Optional.of(new HostChaos(world, seed, serviceChaos))
-            : Optional.empty();
+    this.hostChaos = testsGuarantees() ? Optional.of(createHostChaos()) : Optional.empty();
     this.offlineApply = ifEnabled(RunFeature.OFFLINE_APPLY, this::createOfflineApply);
     this.adminChaos =
         ifEnabled(RunFeature.ADMINISTRATION, () -> new AdminChaos(world, spec, chaos));
@@ -205,6 +205,10 @@ public final class Simulation {
 
   private <T> Optional<T> ifEnabled(RunFeature feature, Supplier<T> generator) {
     return spec.has(feature) ? Optional.of(generator.get()) : Optional.empty();
+  }
+
+  private HostChaos createHostChaos() {
+    return new HostChaos(world, spec.seed(), serviceChaos);
   }
 
   private OfflineApplyChaos createOfflineApply() {
@@ -365,6 +369,7 @@ public final class Simulation {
       watchdogs.begin();
       clears.begin();
     }
+    heldDisks.ifPresent(HeldDiskChaos::begin);
     delays.ifPresent(DelayChaos::begin);
     database.ifPresent(DatabaseTrial::begin);
     adminChaos.ifPresent(it -> it.begin(hostChaos.orElseThrow()));
@@ -585,6 +590,7 @@ public final class Simulation {
     stateDirectories.heal();
     watchdogs.heal();
     clears.heal();
+    heldDisks.ifPresent(HeldDiskChaos::heal);
     delays.ifPresent(DelayChaos::heal);
     database.ifPresent(DatabaseTrial::heal);
     tiebreakChaos.heal();

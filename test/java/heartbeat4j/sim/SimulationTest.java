@@ -66,6 +66,7 @@ class SimulationTest {
         "earlier-releases",
         "heartbeat3-peer",
         "heartbeat3-protocol",
+        "held-disks",
         "long-delays",
         "many-groups",
         "offline-apply",
