@@ -386,23 +386,32 @@ public final class VotingOwnership implements OwnershipProtocol {
 
   // ---- evaluation ----
 
+  /**
+   * Updates the inputs of the election, runs it, and then acts on its result: the claims give the
+   * target states, and those start and stop the scripts.
+   */
   @Override
   public void evaluate(boolean communicationUp) {
     syncBundles();
     joinIfReady(communicationUp);
+    // After joining, on which the willingness depends. The outdated nodes use this penalty.
     electorate.updateLocalView(isWillingToOwnGroups(), checks.penalty());
     electorate.setOutdatedNodes(
         context.condition().missedChanges().evaluate(now, candidacies::ownedGroups));
+    // Before the election: a silent peer must not count as gone while the tie-breaker is undecided.
     evaluateTiebreak();
+    // Before fencing, which maintenance defers, and before the election, which obeys the settings.
     applyAdminSettings();
     if (phase() instanceof Phase.Init
         && electorate.majority().hasQuorumExpired(now)
         && resources.heldSets() != Holdings.NONE) {
       releaseAndRejoin("this node lost quorum during startup");
     }
+    // Before the election, which would otherwise take over from a dead peer that is not fenced yet.
     fences.evaluate(now, tiebreak.mayThisNodeBeIsolated(now));
     voting.reportRelay().updateAbsentPeerVerification(now);
     Optional<PeerOwnershipState> onlyPeer = electorate.onlyPeer().filter(_ -> phase().isStable());
+    // Before the election, because the takeover is logged only while groups remain to be acquired.
     onlyPeer.ifPresent(other -> resourceSets.logPeerLoss(now, other));
     logQuorumChange();
     boolean continued = moves.continueWaitingMoves(now, phase());
@@ -415,8 +424,10 @@ public final class VotingOwnership implements OwnershipProtocol {
         .filter(other -> !other.usesLegacyProtocol())
         .ifPresent(other -> resourceSets.logHandover(other, this::isSettledLocally));
     resources.evaluate(now);
+    // After the election, so that this feed already depends on the votes for newly acquired groups.
     selfFence.evaluate(now, electorate, candidacies.claims());
     table.dropRemovedBundles();
+    // After the resources, because a shutdown or a rejoin advances only when they have stopped.
     switch (phase()) {
       case Phase.Leaving leaving ->
           phaseTracker.advanceLeaving(
