@@ -116,6 +116,8 @@ class ArchitectureTest {
       daemon.config                   protocol.* protocol.wire.auth protocol.wire linux.* \
                                       linux.link linux.log config.diagnostics config.* balancer.* \
                                       daemon.engine daemon.control
+      daemon.link                     protocol.* linux.* linux.link linux.log config.model \
+                                      daemon.engine daemon.runtime daemon.vip daemon.config
       daemon.storage                  protocol.* linux.* linux.log
       daemon.replication              protocol.* linux.* config.model
       daemon.resource                 protocol.* linux.* linux.log config.* config.diagnostics \
@@ -127,7 +129,8 @@ class ArchitectureTest {
                                       daemon.vip daemon.history daemon.monitoring daemon.*
       daemon.observer                 protocol.* linux.* linux.link linux.log config.* \
                                       config.diagnostics daemon.control.* daemon.engine \
-                                      daemon.runtime daemon.config daemon.resource daemon
+                                      daemon.runtime daemon.config daemon.link daemon.resource \
+                                      daemon
 
       tools.migrate.syntax            protocol.* config.diagnostics config.*
       tools.migrate.keepalived        protocol.* config.diagnostics config.* tools.migrate.*
@@ -193,6 +196,7 @@ class ArchitectureTest {
       daemon.fencing      java.io java.nio
       daemon.health       java.io java.nio
       daemon.history      java.io java.nio
+      daemon.link         java.io java.net java.nio
       daemon.monitoring   java.io java.net java.nio io.prometheus org.apache.hc
       daemon.runtime      java.net java.nio
       daemon.storage      java.io java.net java.nio

@@ -14,6 +14,7 @@ import heartbeat4j.daemon.control.ControlAnswer;
 import heartbeat4j.daemon.control.RuntimePaths;
 import heartbeat4j.daemon.engine.Engine;
 import heartbeat4j.daemon.engine.EngineConfig;
+import heartbeat4j.daemon.link.PingLinks;
 import heartbeat4j.daemon.runtime.DaemonContext;
 import heartbeat4j.linux.link.LinkSet;
 import heartbeat4j.linux.log.Log;

@@ -2,6 +2,7 @@ package heartbeat4j.daemon;
 
 import heartbeat4j.config.model.DatabaseResource;
 import heartbeat4j.daemon.engine.Engine;
+import heartbeat4j.daemon.link.LinkDevices;
 import heartbeat4j.daemon.replication.CoreState;
 import heartbeat4j.daemon.replication.ReplicationHost;
 import heartbeat4j.daemon.replication.ReplicationManager;

@@ -1,6 +1,6 @@
 package heartbeat4j.linux.link;
 
-import heartbeat4j.daemon.LinkDevices;
+import heartbeat4j.daemon.link.LinkDevices;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.daemon.LinkDevices;
+import heartbeat4j.daemon.link.LinkDevices;
 import heartbeat4j.linux.netlink.NetlinkAnswer;
 import heartbeat4j.linux.process.ScriptRunnerTest;
 import heartbeat4j.linux.threads.ThreadShortage;

@@ -1,4 +1,4 @@
-package heartbeat4j.daemon;
+package heartbeat4j.daemon.link;
 
 import heartbeat4j.daemon.engine.Engine;
 import heartbeat4j.daemon.engine.EventLoop;
@@ -25,12 +25,12 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Sends the engine's echo requests to the ping nodes and returns the replies. */
-final class PingLinks implements AutoCloseable, PingListener {
+public final class PingLinks implements AutoCloseable, PingListener {
   private final EventLoop<Engine> loop;
   private final Supplier<Moment> clock;
   private final Map<NodeName, PingLink> links = new LinkedHashMap<>();
 
-  PingLinks(List<PingTarget> targets, EventLoop<Engine> loop, Supplier<Moment> clock) {
+  public PingLinks(List<PingTarget> targets, EventLoop<Engine> loop, Supplier<Moment> clock) {
     this.loop = loop;
     this.clock = clock;
     long identifier = ProcessHandle.current().pid();
@@ -64,7 +64,7 @@ final class PingLinks implements AutoCloseable, PingListener {
   }
 
   /** Opens each link, retrying in the background; returns the failures that prevent startup. */
-  List<LinkFailure> start() {
+  public List<LinkFailure> start() {
     List<LinkFailure> fatal = new ArrayList<>();
     for (PingLink link : links.values()) {
       link.start().filter(failure -> failure.kind().isFatalAtStart()).ifPresent(fatal::add);
@@ -72,14 +72,14 @@ final class PingLinks implements AutoCloseable, PingListener {
     return fatal;
   }
 
-  void send(NodeName node, byte[] packet) {
+  public void send(NodeName node, byte[] packet) {
     PingLink link = links.get(node);
     if (link != null) {
       link.send(packet);
     }
   }
 
-  Map<String, LinkCounts> packetCountsByLink() {
+  public Map<String, LinkCounts> packetCountsByLink() {
     Map<String, LinkCounts> counts = new LinkedHashMap<>();
     links.values().forEach(link -> counts.put(link.toString(), link.packetCounts()));
     return counts;

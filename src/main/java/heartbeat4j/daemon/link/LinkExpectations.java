@@ -1,4 +1,4 @@
-package heartbeat4j.daemon;
+package heartbeat4j.daemon.link;
 
 import heartbeat4j.config.model.MediumConfig;
 import heartbeat4j.daemon.runtime.DaemonContext;
@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  * <p>The heartbeat field holds a checksum of the configured links, followed by each {@link
  * LinkEndpoint}, separated by spaces.
  */
-final class LinkExpectations {
+public final class LinkExpectations {
   /**
    * A peer's generation and configured links. Reception before a change of either does not show
    * that a link should still reach it.
@@ -44,12 +44,12 @@ final class LinkExpectations {
   private List<LinkEndpoint> advertised = List.of();
   private Message.Text field = new Message.Text(Peer.LINKS_FIELD, "0");
 
-  LinkExpectations(DaemonContext context, Supplier<LinkSet> udpLinks) {
+  public LinkExpectations(DaemonContext context, Supplier<LinkSet> udpLinks) {
     this.context = context;
     this.udpLinks = udpLinks;
   }
 
-  Message.Text heartbeatField() {
+  public Message.Text heartbeatField() {
     List<LinkEndpoint> ends = localEnds();
     if (!ends.equals(advertised)) {
       advertised = ends;
@@ -73,7 +73,7 @@ final class LinkExpectations {
   }
 
   /** Notes restarts of the peers and changes of their links; called with each heartbeat. */
-  void observe(List<Peer> peers) {
+  public void observe(List<Peer> peers) {
     for (Peer peer : peers) {
       String checksum = peer.advertisedLinks().split(" ", 2)[0];
       Setup known = setups.get(peer.name());
@@ -86,7 +86,7 @@ final class LinkExpectations {
   }
 
   /** The status in which each member has only the links that should reach it. */
-  Status applyTo(Status status, List<Peer> peers) {
+  public Status applyTo(Status status, List<Peer> peers) {
     observe(peers);
     List<LinkEndpoint> ends = localEnds();
     LinkTopology topology =

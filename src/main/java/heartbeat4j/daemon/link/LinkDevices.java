@@ -1,4 +1,4 @@
-package heartbeat4j.daemon;
+package heartbeat4j.daemon.link;
 
 import heartbeat4j.linux.Libc;
 import heartbeat4j.linux.NativeCallException;

@@ -1,4 +1,4 @@
-package heartbeat4j.daemon;
+package heartbeat4j.daemon.link;
 
 import heartbeat4j.config.model.MediumConfig;
 import heartbeat4j.daemon.config.ConfigMapper;
@@ -26,9 +26,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** Connects one serial link to its device, the keys, the log and the event loop. */
-final class SerialEndpoint implements SerialLink.Owner {
+public final class SerialEndpoint implements SerialLink.Owner {
   /** Counts and logs a dropped packet; thread-safe. */
-  interface DropListener {
+  public interface DropListener {
     void onDropped(LinkName link, DropReason reason, String text);
   }
 

@@ -1,4 +1,4 @@
-package heartbeat4j.daemon;
+package heartbeat4j.daemon.link;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

@@ -1,4 +1,4 @@
-package heartbeat4j.daemon;
+package heartbeat4j.daemon.link;
 
 import heartbeat4j.config.model.MediumConfig;
 import heartbeat4j.daemon.runtime.DaemonContext;
@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.concurrent.ExecutorService;
 
 /** The serial links of ha.cf. Used on the event loop's thread, which never waits for a device. */
-final class SerialLinks implements AutoCloseable {
+public final class SerialLinks implements AutoCloseable {
   private final DaemonContext context;
   private final SerialEndpoint.DropListener drops;
   private final Map<MediumConfig.Serial, SerialLink> links = new LinkedHashMap<>();
@@ -20,13 +20,13 @@ final class SerialLinks implements AutoCloseable {
   /** Opens and closes in order, because a device is locked until its former link is closed. */
   private final ExecutorService executor = Threads.serial("serial links");
 
-  SerialLinks(DaemonContext context, SerialEndpoint.DropListener drops) {
+  public SerialLinks(DaemonContext context, SerialEndpoint.DropListener drops) {
     this.context = context;
     this.drops = drops;
   }
 
   /** Applies the configuration, at startup and after a reload; unchanged links stay open. */
-  void applyConfiguration() {
+  public void applyConfiguration() {
     List<MediumConfig> media = context.configuration().media();
     for (MediumConfig.Serial former : List.copyOf(links.keySet())) {
       if (!media.contains(former)) {
@@ -48,14 +48,14 @@ final class SerialLinks implements AutoCloseable {
     }
   }
 
-  void send(SerialQueue.Kind kind, byte[] body) {
+  public void send(SerialQueue.Kind kind, byte[] body) {
     for (SerialLink link : links.values()) {
       link.send(kind, body);
     }
   }
 
   /** The packet counters by line of ha.cf. */
-  Map<String, LinkCounts> packetCountsByLink() {
+  public Map<String, LinkCounts> packetCountsByLink() {
     Map<String, LinkCounts> all = new LinkedHashMap<>();
     links.forEach((medium, link) -> all.put("serial " + medium.device(), link.packetCounts()));
     return all;

@@ -1,4 +1,4 @@
-package heartbeat4j.daemon;
+package heartbeat4j.daemon.link;
 
 import heartbeat4j.daemon.config.ConfigMapper;
 import heartbeat4j.daemon.runtime.DaemonContext;
@@ -32,7 +32,7 @@ import java.util.concurrent.ExecutorService;
  * Probes the host of a peer whose heartbeats are missing, so that a firewall or a wrong key is not
  * reported as a dead node. Called on the event loop's thread; the probes run on their own thread.
  */
-final class SilentPeerDiagnosis implements AutoCloseable {
+public final class SilentPeerDiagnosis implements AutoCloseable {
   private static final Duration PROBE_INTERVAL = Duration.ofSeconds(5);
 
   /** Rejected packets are reported at most this often. */
@@ -50,17 +50,17 @@ final class SilentPeerDiagnosis implements AutoCloseable {
   private Moment nextReportAt = new Moment(0);
   private byte[] lastPacket = {};
 
-  SilentPeerDiagnosis(DaemonContext context) {
+  public SilentPeerDiagnosis(DaemonContext context) {
     this.context = context;
   }
 
   /** Records the last packet sent, which the port probe repeats. */
-  void onPacketSent(byte[] packet) {
+  public void onPacketSent(byte[] packet) {
     lastPacket = packet;
   }
 
   /** Probes the silent peers if that is due; called with each heartbeat. */
-  void probeIfDue(List<Peer> peers) {
+  public void probeIfDue(List<Peer> peers) {
     Moment now = context.now();
     Duration threshold = context.configuration().timing().keepaliveIntervals(MISSED_HEARTBEATS);
     Map<NodeName, List<String>> silent = new TreeMap<>();
@@ -85,7 +85,7 @@ final class SilentPeerDiagnosis implements AutoCloseable {
   }
 
   /** Reports a packet whose signature matches no key of authkeys. */
-  void onBadSignature(InetAddress from) {
+  public void onBadSignature(InetAddress from) {
     Moment now = context.now();
     NodeName node = hosts.get(from);
     if (node != null && now.hasReached(nextReportAt)) {
@@ -95,7 +95,7 @@ final class SilentPeerDiagnosis implements AutoCloseable {
   }
 
   /** Reports a correctly signed message, which may name a node that is not in ha.cf. */
-  void onMessage(Message message, InetAddress from) {
+  public void onMessage(Message message, InetAddress from) {
     NodeName source = message.header().source();
     NodeName node = hosts.get(from);
     boolean unknownNode = !context.configuration().nodes().contains(source);
