@@ -1,31 +1,55 @@
 #!/bin/bash
-# Fetches PostgreSQL 17 into target/postgresql, for the test of a major upgrade. Debian 12 has only
-# version 15, so this is conda-forge's build, in Debian's layout. Only the hosts of that test mount it.
-# Without micromamba, that test is skipped.
+# Provides other major versions of PostgreSQL for the tests. Debian 12 has only version 15, so these are
+# conda-forge's builds, in Debian's layout. They are kept in target/postgresql, and are not installed.
+#
+#   test/lab/postgresql.sh fetch VERSION...        without micromamba, it only says so
+#   test/lab/postgresql.sh run VERSION COMMAND...  the command sees that version as installed; needs root
 set -eu
 cd "$(dirname "$0")/../.."
 
-result=$PWD/target/postgresql
-prefix=/usr/lib/postgresql/17
-[ ! -e "$result" ] || exit 0
-if ! command -v micromamba >/dev/null; then
-    echo "${0##*/}: micromamba is missing; install it to test a major upgrade of PostgreSQL" >&2
-    exit 0
-fi
+versions=$PWD/target/postgresql
 
-umask 022
-root=$result.partial
-rm -rf "$root"
-mkdir -p "$root/usr/share/postgresql"
-micromamba create --quiet --yes --always-copy --override-channels --channel conda-forge \
-    --prefix "$root$prefix" --relocate-prefix $prefix postgresql=17
-ln -s $prefix/share "$root/usr/share/postgresql/17"
-# Debian's clients look for the socket in this directory, and conda-forge's in /tmp.
-for client in psql vacuumdb; do
-    mv "$root$prefix/bin/$client"{,.real}
-    # shellcheck disable=SC2016 # Expanded by the wrapper.
-    printf '#!/bin/sh\nPGHOST=${PGHOST:-/var/run/postgresql} exec "$0.real" "$@"\n' >"$root$prefix/bin/$client"
-    chmod 755 "$root$prefix/bin/$client"
-done
-# Moved last, so that an interrupted download is repeated.
-mv "$root" "$result"
+fetch() {
+    local result=$versions/$1 prefix=/usr/lib/postgresql/$1
+    [ ! -e "$result" ] || return 0
+    if ! command -v micromamba >/dev/null; then
+        echo "${0##*/}: micromamba is missing; install it to test PostgreSQL $1" >&2
+        return 0
+    fi
+
+    umask 022
+    local root=$result.partial
+    rm -rf "$root"
+    mkdir -p "$root/usr/share/postgresql"
+    micromamba create --quiet --yes --always-copy --override-channels --channel conda-forge \
+        --prefix "$root$prefix" --relocate-prefix "$prefix" "postgresql=$1"
+    ln -s "$prefix/share" "$root/usr/share/postgresql/$1"
+    # Debian's clients look for the socket in this directory, and conda-forge's in /tmp.
+    for client in psql vacuumdb; do
+        mv "$root$prefix/bin/$client"{,.real}
+        # shellcheck disable=SC2016 # Expanded by the wrapper.
+        printf '#!/bin/sh\nPGHOST=${PGHOST:-/var/run/postgresql} exec "$0.real" "$@"\n' >"$root$prefix/bin/$client"
+        chmod 755 "$root$prefix/bin/$client"
+    done
+    # Moved last, so that an interrupted download is repeated.
+    mv "$root" "$result"
+}
+
+# The mounts exist only for the command and the lab hosts that it starts.
+run() {
+    # shellcheck disable=SC2016 # Expanded in the namespace.
+    exec unshare --mount --propagation private sh -ec '
+        for directory in /usr/lib/postgresql /usr/share/postgresql; do
+            mount -t overlay -o "lowerdir=$0$directory:$directory" overlay "$directory"
+        done
+        exec "$@"' "$versions/$1" "${@:2}"
+}
+
+case ${1:-} in
+    fetch) for version in "${@:2}"; do fetch "$version"; done ;;
+    run) run "${@:2}" ;;
+    *)
+        sed -n '2,/^set /s/^# \?//p' "$0" >&2
+        exit 2
+        ;;
+esac

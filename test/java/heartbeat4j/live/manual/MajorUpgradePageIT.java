@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 class MajorUpgradePageIT {
   private static final Path PAGE = Path.of("src/site/markdown/postgresql-operations.md");
-  private static final Path NEW_VERSION = Path.of("target/postgresql").toAbsolutePath();
+  private static final Path NEW_VERSION = Path.of("target/postgresql/17").toAbsolutePath();
 
   private static final String MOUNT =
       """
@@ -53,7 +53,8 @@ class MajorUpgradePageIT {
   @BeforeEach
   void startCluster() throws IOException {
     LabCondition.need(
-        Files.isDirectory(NEW_VERSION), NEW_VERSION + " is missing; run test/lab/postgresql.sh");
+        Files.isDirectory(NEW_VERSION),
+        NEW_VERSION + " is missing; run test/lab/postgresql.sh fetch 17");
     page = ManualPage.read(PAGE);
     hosts = DatabaseLab.replicated(Carol.WITNESS);
     hosts.runAtEachBoot(it -> it.run("sh", "-ec", MOUNT, NEW_VERSION.toString()).mustSucceed());
