@@ -47,8 +47,17 @@ abstract class ServerPair {
     String before = node.sql(sleepers);
     List<String> arguments = new ArrayList<>(List.of(options));
     arguments.addAll(List.of("-Xc", statements));
-    clients.add(node.client("psql", arguments.toArray(String[]::new)).withoutOutput().start());
-    awaitTrue("the session sleeps", () -> !node.sql(sleepers).equals(before));
+    HelperProcess psql = node.client("psql", arguments.toArray(String[]::new)).withoutOutput();
+    clients.add(psql.start());
+    awaitTrue(
+        "the session sleeps",
+        () -> {
+          // The session that counts the sleepers may have taken the last free connection.
+          if (!clients.getLast().isAlive()) {
+            clients.set(clients.size() - 1, psql.start());
+          }
+          return !node.sql(sleepers).equals(before);
+        });
   }
 
   interface Fact {
