@@ -210,7 +210,9 @@ final class DocumentedWaits {
         Exemption.INTERFACE_RECOVERY,
         up.size() == 1 && world.checks().isInterfaceRecovering(up.getFirst(), group));
     for (Machine owner : owners) {
-      boolean canMove = online.stream().anyMatch(it -> it != owner && isHealthyFor(ties, it));
+      boolean canMove =
+          online.stream()
+              .anyMatch(it -> it != owner && isHealthyFor(ties, it) && isUpToDateFor(group, it));
       addIf(waits, SERVICE_CRASH, awaitsMonitor(group, owner, canMove));
     }
   }
@@ -345,6 +347,15 @@ final class DocumentedWaits {
   /** The groups for which a script with this verb has failed on the machine within that time. */
   private List<GroupName> failedWithin(Machine machine, Verb verb, long nanos) {
     return machine.scripts().groupsFailedSince(verb, world.now() - nanos);
+  }
+
+  /** Whether the machine may take every group that must have the same owner as this one. */
+  private boolean isUpToDateFor(Group group, Machine machine) {
+    List<Group> lines =
+        world.machines().size() == 2
+            ? TiedLines.movingTogether(world, group)
+            : TiedLines.sharingResources(world.groups(), group);
+    return lines.stream().allMatch(it -> world.changes().hasNewestDefinition(machine, it));
   }
 
   /** Whether the machine advertises no failure for the groups, and has not failed to start one. */
