@@ -113,6 +113,7 @@ public class BundlePlacement implements PlacementAdvisor {
   @Override
   public boolean mayChangeOnAnyHeartbeat() {
     return (claim.stance() == Stance.OWNING && !areEnabledGroupsRunning())
+        || claim.hasFailedService()
         || preemption.isMoveDeferred();
   }
 

@@ -7,6 +7,7 @@ import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.message.HealthPenalty;
 import heartbeat4j.protocol.model.message.OwnershipReport.Stance;
 import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.status.GroupCondition;
 import heartbeat4j.protocol.model.status.Status;
 import heartbeat4j.protocol.resources.Checks;
 import heartbeat4j.protocol.safety.voting.ClaimState;
@@ -51,6 +52,21 @@ public final class HealthComparison {
   boolean isUnhealthyWithoutColocation(ClaimState claim) {
     HealthPenalty penalty = checks.penaltyWithoutColocation();
     return claim.bundle().anyGroupMatches(it -> penalty.penaltyFor(it) == HealthPenalty.UNHEALTHY);
+  }
+
+  boolean movesWithOtherGroups(ClaimState claim) {
+    return claim.bundle().groups().size() > 1
+        || claim.bundle().anyGroupMatches(checks::isColocated);
+  }
+
+  /** Whether the peer reports no failed group, so that any penalty there is due to its checks. */
+  boolean hasNoFailedGroup(NodeName node) {
+    return electorate
+        .peer(node)
+        .peer()
+        .serviceReport()
+        .filter(it -> !it.groups().contains(GroupCondition.FAILED))
+        .isPresent();
   }
 
   /** A clause that lists this node's health problems for the bundle; may be empty. */

@@ -152,7 +152,13 @@ public final class Preemption {
             : Math.min(toleratedAdvantage, advantage);
     endToleranceOnNewFailure();
     Optional<Move> move =
-        advantage > toleratedAdvantage ? evaluateHealthMove(now, advantage) : evaluateFailback(now);
+        findNodeForFailedService(now, advantage)
+            .map(other -> evaluateFailedServiceMove(now, other))
+            .or(
+                () ->
+                    advantage > toleratedAdvantage
+                        ? evaluateHealthMove(now, advantage)
+                        : evaluateFailback(now));
     if (deferralReason.isEmpty() && move.isPresent() && !now.hasReached(retryAt)) {
       deferralReason = "its last stop failed";
     }
@@ -186,24 +192,42 @@ public final class Preemption {
     }
   }
 
+  /**
+   * Where to move a service that is down with no restart left. Even a node with a failing check is
+   * better, unless working groups would have to follow it there.
+   */
+  private Optional<NodeName> findNodeForFailedService(Moment now, int advantage) {
+    if (!claim.hasFailedService()) {
+      return Optional.empty();
+    }
+    boolean alone = !health.movesWithOtherGroups(claim);
+    return ranking
+        .eligiblePeers(now, claim)
+        .filter(
+            it -> advantage == HealthPenalty.UNHEALTHY || (alone && health.hasNoFailedGroup(it)))
+        .findFirst();
+  }
+
+  /** As after a failed start, ipfail must not return the group. */
+  private Move evaluateFailedServiceMove(Moment now, NodeName other) {
+    deferralReason = health.notReadyReason(now, other, claim).orElse("");
+    boolean ipfailPrefersThisNode = health.pingObstacle(other, MoveReason.HEALTH).isPresent();
+    return new Move(
+        other,
+        ipfailPrefersThisNode ? MoveReason.FAILED_START : MoveReason.HEALTH,
+        health.describeHealthMove(other, claim));
+  }
+
   private Optional<Move> evaluateHealthMove(Moment now, int advantage) {
     NodeName other = ranking.bestEligiblePeer(now, claim).orElseThrow();
-    String detail = health.describeHealthMove(other, claim);
-    Optional<String> pingObstacle = health.pingObstacle(other, MoveReason.HEALTH);
-    if (advantage == HealthPenalty.UNHEALTHY && claim.hasFailedService()) {
-      // Any live node is better. As after a failed start, ipfail must not return the group.
-      deferralReason = health.notReadyReason(now, other, claim).orElse("");
-      MoveReason reason = pingObstacle.isPresent() ? MoveReason.FAILED_START : MoveReason.HEALTH;
-      return Optional.of(new Move(other, reason, detail));
-    }
     // Leaving an unhealthy node is mandatory, so flap damping does not apply.
     deferralReason =
         dampingReason(now)
             .filter(_ -> advantage != HealthPenalty.UNHEALTHY)
             .or(() -> health.unknownHealthReason(now, other))
-            .or(() -> pingObstacle)
+            .or(() -> health.pingObstacle(other, MoveReason.HEALTH))
             .orElse("");
-    return Optional.of(new Move(other, MoveReason.HEALTH, detail));
+    return Optional.of(new Move(other, MoveReason.HEALTH, health.describeHealthMove(other, claim)));
   }
 
   /** Failback is optional: it waits while the group is flapping or the target is no better. */

@@ -15,6 +15,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Orders the nodes that may take a bundle, by haresources, health and any pending handover. */
 public record Ranking(Electorate electorate, Eligibility eligibility) {
@@ -156,10 +157,14 @@ public record Ranking(Electorate electorate, Eligibility eligibility) {
   }
 
   Optional<NodeName> bestEligiblePeer(Moment now, ClaimState claim) {
+    return eligiblePeers(now, claim).findFirst();
+  }
+
+  /** The peers that could take the bundle now, best first. */
+  Stream<NodeName> eligiblePeers(Moment now, ClaimState claim) {
     return buildPlacement(now, claim)
         .eligibleNodes(takeoverOrder(claim))
-        .filter(node -> !node.equals(electorate.self()))
-        .findFirst();
+        .filter(node -> !node.equals(electorate.self()));
   }
 
   /** The failback target. A spread bundle fails back only to its preferred node. */

@@ -254,6 +254,10 @@ public final class Checks {
     colocation = Colocation.of(policy);
   }
 
+  public boolean isColocated(GroupName group) {
+    return colocation.isColocated(group);
+  }
+
   /** Sets the groups that were recently left to other nodes because they did not start here. */
   public void setFailedStarts(List<GroupName> groups) {
     failedStarts = groups;
