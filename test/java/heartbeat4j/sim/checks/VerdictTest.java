@@ -83,11 +83,27 @@ class VerdictTest {
     for (int i = 0; i < 60; i++) {
       run(5);
       for (Machine it : world.machines()) {
-        List<StatusProblem> problems = Verdicts.document(it).orElseThrow().problems();
+        List<StatusProblem> problems =
+            StatusProblems.of(Verdicts.document(it).orElseThrow()).withoutRepetitions();
         var causes = problems.stream().flatMap(problem -> problem.failures().stream()).toList();
         assertEquals(2, causes.size(), problems::toString);
         assertTrue(problems.stream().noneMatch(problem -> problem.text().contains("in contact")));
       }
+    }
+  }
+
+  @Test
+  void warningAboutAFailedStandbyOutlastsAnOutageForMonitoringRules() {
+    for (Machine it : world.machines()) {
+      it.scripts()
+          .injectFailure("web", Verb.START, new SimulatedScripts.InjectedFailure(1000, false));
+    }
+    start();
+
+    run(60);
+
+    for (Machine it : world.machines()) {
+      assertTrue(codes(it).contains(Code.STANDBY_FAILED), codes(it)::toString);
     }
   }
 

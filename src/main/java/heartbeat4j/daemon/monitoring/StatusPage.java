@@ -68,7 +68,7 @@ final class StatusPage {
         status.clusterName(),
         "as seen by " + status.self() + " at " + PageTimes.formatDate(status.unixMillis()));
     page.addVerdict(status);
-    page.addProblems(status.problems().list());
+    page.addProblems(status.problems().withoutRepetitions());
     page.addNodes(status);
     page.addGroups(status);
     page.addDatabases(status.databases());

@@ -28,7 +28,7 @@ final class FailureAttribution {
     }
   }
 
-  /** Keeps the order, and appends the warnings. A standby's warning repeats no earlier cause. */
+  /** Keeps the order of the problems, and appends the warnings. */
   List<StatusProblem> explain(List<StatusProblem> problems) {
     List<StatusProblem> explained = new ArrayList<>();
     List<Failure> unmentioned = new ArrayList<>(failures);
@@ -38,12 +38,8 @@ final class FailureAttribution {
               .filter(
                   it -> it.group().equals(problem.subject()) && isCause(it.facts(), problem.code()))
               .toList();
-      boolean addsCause = unmentioned.removeAll(causes);
-      if (causes.isEmpty()) {
-        explained.add(problem);
-      } else if (addsCause || problem.code() != Code.STANDBY_FAILED) {
-        explained.add(withCauses(problem, causes));
-      }
+      explained.add(causes.isEmpty() ? problem : withCauses(problem, causes));
+      unmentioned.removeAll(causes);
     }
     unmentioned.stream().filter(this::needsWarning).map(this::toWarning).forEach(explained::add);
     return explained;

@@ -57,9 +57,10 @@ record NagiosResult(ExitCode code, String line) {
     List<GroupView> groups = selectedGroup.map(List::of).orElse(document.groups());
     ClusterCounts counts = ClusterCounts.of(document, groups);
     StringJoiner text = new StringJoiner(", ");
-    problems.list().stream().limit(PROBLEMS_MAX).forEach(it -> text.add(it.summary()));
-    if (problems.list().size() > PROBLEMS_MAX) {
-      text.add("and " + (problems.list().size() - PROBLEMS_MAX) + " more");
+    List<StatusProblem> shown = problems.withoutRepetitions();
+    shown.stream().limit(PROBLEMS_MAX).forEach(it -> text.add(it.summary()));
+    if (shown.size() > PROBLEMS_MAX) {
+      text.add("and " + (shown.size() - PROBLEMS_MAX) + " more");
     }
     // An observer does not know which groups are started.
     boolean observer = document.observed().isPresent();

@@ -141,7 +141,7 @@ final class ShortView {
     lines.add("");
     lines.add(statusView.colourize(StatusView.RED, "Needs attention"));
     Map<StatusProblem.Code, List<StatusProblem>> byCode =
-        problems.list().stream()
+        problems.withoutRepetitions().stream()
             .collect(
                 Collectors.groupingBy(
                     StatusProblem::code, LinkedHashMap::new, Collectors.toList()));

@@ -8,6 +8,7 @@ import heartbeat4j.protocol.model.status.StatusDocument;
 import heartbeat4j.protocol.model.status.StatusDocument.GroupView;
 import heartbeat4j.protocol.model.status.StatusDocument.Node;
 import heartbeat4j.protocol.model.status.StatusProblem;
+import heartbeat4j.protocol.model.status.StatusProblems;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -264,7 +265,7 @@ public record StatusView(StatusDocument document, boolean coloured) {
   }
 
   private void addProblems(StringJoiner lines) {
-    List<StatusProblem> problems = document.problems();
+    List<StatusProblem> problems = StatusProblems.of(document).withoutRepetitions();
     if (!problems.isEmpty()) {
       lines.add("");
       lines.add(colourize(RED, "Needs attention"));

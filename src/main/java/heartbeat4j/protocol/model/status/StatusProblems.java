@@ -64,6 +64,23 @@ public record StatusProblems(List<StatusProblem> list) {
     return list.stream().filter(problem -> problem.severity() == severity).count();
   }
 
+  /**
+   * The problems for people to read: without a standby's warning that only repeats the causes of an
+   * outage. Monitoring rules match that warning, so it stays in the JSON and the metrics.
+   */
+  public List<StatusProblem> withoutRepetitions() {
+    return list.stream().filter(it -> !isRepetition(it)).toList();
+  }
+
+  private boolean isRepetition(StatusProblem problem) {
+    return problem.code() == Code.STANDBY_FAILED
+        && !problem.failures().isEmpty()
+        && list.stream()
+            .filter(it -> it.code() != Code.STANDBY_FAILED)
+            .filter(it -> it.subject().equals(problem.subject()))
+            .anyMatch(it -> it.failures().containsAll(problem.failures()));
+  }
+
   /** Selects the problems that affect one group of the document. */
   public StatusProblems forGroup(StatusDocument document, GroupView group) {
     List<StatusProblem> selected = new ArrayList<>(list);
