@@ -194,7 +194,7 @@ class FailoverDurationTest {
   private void changeOwner(String node, Optional<String> from, OwnershipReason reason) {
     var change =
         new StateChange.OwnerChanged(
-            List.of(WEB), from.isPresent(), from.map(NodeName::of), reason, "");
+            List.of(WEB), from.isPresent(), from.map(NodeName::of), reason, List.of(), "");
     EventKind kind = from.isPresent() ? EventKind.GROUP_ACQUIRED : EventKind.GROUP_RELEASED;
     record(
         node,

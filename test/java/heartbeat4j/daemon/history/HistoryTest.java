@@ -377,21 +377,22 @@ class HistoryTest {
   }
 
   @Test
-  void releaseNamesWhatIsFailingWithoutArguments() throws InterruptedException {
+  void releaseNamesTheFailedChecks() throws InterruptedException {
     History history = history(directory);
     history.start();
     GroupName web = new GroupName("web");
 
     step(
         new StepRecorder(history),
-        new StateChange.CheckChanged(new CheckName("disk"), false, ""),
-        new StateChange.CheckChanged(new CheckName("disk"), true, ""),
-        new StateChange.CheckChanged(new CheckName("Db::hunter"), false, ""),
-        new StateChange.GroupHealth(web, false, List.of(Resource.parse("Web::hunter")), ""),
         new StateChange.OwnerChanged(
-            List.of(web), false, Optional.empty(), OwnershipReason.HEALTH, ""));
+            List.of(web),
+            false,
+            Optional.empty(),
+            OwnershipReason.HEALTH,
+            List.of("Db", "Web"),
+            ""));
 
-    await(() -> stored.get() == 5);
+    await(() -> stored.get() == 1);
     assertEquals("Db, Web", report(history).events().getLast().event().subject());
   }
 
@@ -408,7 +409,7 @@ class HistoryTest {
         new StateChange.CheckChanged(new CheckName("disk"), false, "exit\ncode 1"),
         new StateChange.CheckChanged(new CheckName("disk"), true, ""),
         new StateChange.MonitorFailed(web, Resource.parse("nginx"), "exit code 3"),
-        new StateChange.GroupHealth(web, false, List.of(), "nginx failed"));
+        new StateChange.GroupHealth(web, false, "nginx failed"));
 
     await(() -> stored.get() == 6);
     assertEquals(

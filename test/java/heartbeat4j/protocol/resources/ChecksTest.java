@@ -75,6 +75,19 @@ class ChecksTest {
   }
 
   @Test
+  void namedFailuresAreOnlyTheCurrentChecksOfTheGroupWithoutArguments() {
+    CheckName secret = new CheckName("Db::hunter");
+    Check ofWeb = unweightedCheck(secret, 1, 1, WEB);
+    Check ofMail = unweightedCheck(NGINX, 1, 1, MAIL);
+    Checks healthChecks = newChecks(ofWeb, ofMail, unweightedCheck(DISK, 1, 1));
+    List.of(secret, NGINX, DISK).forEach(it -> recordResults(healthChecks, it, false));
+
+    healthChecks.setRules(START, rules(ofWeb, ofMail));
+
+    assertEquals(List.of("Db"), healthChecks.nameFailures(WEB).toList());
+  }
+
+  @Test
   void firstResultSetsTheStateRegardlessOfTheFallCount() {
     Checks healthChecks = newChecks(unweightedCheck(NGINX, 3, 2));
 

@@ -16,6 +16,7 @@ import heartbeat4j.protocol.model.status.StatusProblem.Code;
 import heartbeat4j.protocol.model.status.StatusProblems;
 import heartbeat4j.protocol.model.step.Event;
 import heartbeat4j.protocol.model.step.Event.OperatorCommand;
+import heartbeat4j.protocol.model.step.StateChange;
 import heartbeat4j.protocol.wire.auth.Method;
 import heartbeat4j.sim.members.EditedCluster;
 import heartbeat4j.sim.sabotage.Sabotage;
@@ -29,6 +30,7 @@ import heartbeat4j.sim.world.Time;
 import heartbeat4j.sim.world.Verdicts;
 import heartbeat4j.sim.world.World;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -105,6 +107,26 @@ class VerdictTest {
     for (Machine it : world.machines()) {
       assertTrue(codes(it).contains(Code.STANDBY_FAILED), codes(it)::toString);
     }
+  }
+
+  @Test
+  void releaseOfAGroupNamesItsFailedService() {
+    List<String> named = new ArrayList<>();
+    alice.stepObserver =
+        (_, _, changes, _) -> {
+          for (StateChange change : changes) {
+            if (change instanceof StateChange.OwnerChanged it) {
+              named.addAll(it.failedChecks());
+            }
+          }
+        };
+    world.checks().monitor(List.of(MONITOR));
+    start();
+
+    alice.scripts().crash(WEB.name(), 1, /* forGood= */ true);
+    run(60);
+
+    assertEquals(List.of("web"), named);
   }
 
   /** No monitor looks for the copy, which the operator has started outside maintenance. */

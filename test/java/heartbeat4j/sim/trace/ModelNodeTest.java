@@ -669,7 +669,8 @@ class ModelNodeTest {
 
   private void acquires(OwnershipReason reason) {
     var change =
-        new StateChange.OwnerChanged(List.of(WEB.name()), true, Optional.empty(), reason, "");
+        new StateChange.OwnerChanged(
+            List.of(WEB.name()), true, Optional.empty(), reason, List.of(), "");
     alice.checkStep(now, new Event.TimePassed(), List.of(change), List.of());
   }
 

@@ -13,7 +13,6 @@ import heartbeat4j.protocol.model.step.Action;
 import heartbeat4j.protocol.model.step.Event;
 import heartbeat4j.protocol.model.step.FenceId;
 import heartbeat4j.protocol.model.step.FenceResult;
-import heartbeat4j.protocol.model.step.OwnershipReason;
 import heartbeat4j.protocol.model.step.Role;
 import heartbeat4j.protocol.model.step.StateChange;
 import java.time.Duration;
@@ -23,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 
 /** Derives history events from the input and output of the core; on the event loop's thread. */
 public final class StepRecorder {
@@ -48,11 +46,6 @@ public final class StepRecorder {
 
   /** The starts whose address was announced before their result reached the event loop. */
   private final Set<JobId> announcedEarly = new HashSet<>();
-
-  /** The failed monitors of each group and the failing checks, which explain a release. */
-  private final Map<GroupName, List<Resource>> failedMonitors = new HashMap<>();
-
-  private final Set<String> failingChecks = new HashSet<>();
 
   /** Set by the first request to shut down, which commands repeat. */
   private boolean stopping;
@@ -149,24 +142,17 @@ public final class StepRecorder {
               HistoryEvent.of(EventKind.QUORUM)
                   .withOutcome(present ? "gained" : "lost")
                   .withDetail(detail));
-      case StateChange.CheckChanged it -> {
-        failingChecks.remove(it.name().text());
-        if (!it.good()) {
-          failingChecks.add(it.name().text());
-        }
-        history.record(
-            HistoryEvent.of(EventKind.HEALTH_CHECK)
-                .withSubject(it.name().toString())
-                .withOutcome(it.good() ? "recovered" : "failed")
-                .withDetail(it.detail()));
-      }
-      case StateChange.GroupHealth it -> {
-        failedMonitors.put(it.group(), it.healthy() ? List.of() : it.failed());
-        history.record(
-            newEvent(EventKind.GROUP_HEALTH, it.group())
-                .withOutcome(it.healthy() ? "healthy" : "unhealthy")
-                .withDetail(it.detail()));
-      }
+      case StateChange.CheckChanged it ->
+          history.record(
+              HistoryEvent.of(EventKind.HEALTH_CHECK)
+                  .withSubject(it.name().toString())
+                  .withOutcome(it.good() ? "recovered" : "failed")
+                  .withDetail(it.detail()));
+      case StateChange.GroupHealth(GroupName group, boolean healthy, String detail) ->
+          history.record(
+              newEvent(EventKind.GROUP_HEALTH, group)
+                  .withOutcome(healthy ? "healthy" : "unhealthy")
+                  .withDetail(detail));
       case StateChange.MonitorFailed(GroupName group, Resource resource, String detail) ->
           history.record(
               newEvent(EventKind.RESOURCE_FAILED, group)
@@ -182,20 +168,12 @@ public final class StepRecorder {
         HistoryEvent.of(change.acquired() ? EventKind.GROUP_ACQUIRED : EventKind.GROUP_RELEASED)
             .withPeer(change.peer().map(NodeName::text).orElse(""))
             .withReason(change.reason().code())
+            .withSubject(String.join(", ", change.failedChecks()))
             .withDetail(change.detail());
     for (GroupName group : change.groups()) {
       long downMillis = outages.recordOwnerChange(now, group, change);
-      boolean unhealthy = change.reason() == OwnershipReason.HEALTH && !change.acquired();
-      String failed = unhealthy ? nameFailedChecks(group) : "";
-      history.record(event.withGroup(group.text()).withSubject(failed).withMillis(downMillis));
+      history.record(event.withGroup(group.text()).withMillis(downMillis));
     }
-  }
-
-  private String nameFailedChecks(GroupName group) {
-    Set<String> names = new TreeSet<>();
-    failedMonitors.getOrDefault(group, List.of()).forEach(it -> names.add(it.publicName()));
-    failingChecks.forEach(it -> names.add(it.split("::", 2)[0]));
-    return String.join(", ", names);
   }
 
   private void record(Moment now, Action action) {

@@ -19,6 +19,7 @@ import heartbeat4j.protocol.safety.voting.ClaimState;
 import heartbeat4j.protocol.safety.voting.Electorate;
 import heartbeat4j.protocol.safety.voting.PeerOwnershipState;
 import heartbeat4j.protocol.safety.voting.Transition;
+import java.util.List;
 import java.util.Optional;
 
 /** Reports this node's acquisitions and releases of one bundle to the log and the history. */
@@ -148,7 +149,13 @@ final class OwnershipLog implements ClaimListener {
 
   private void recordOwnerChange(
       boolean acquired, Optional<NodeName> peer, OwnershipReason reason, String detail) {
+    boolean unhealthy =
+        !acquired
+            && (reason == OwnershipReason.HEALTH
+                || (reason == OwnershipReason.FAILED_START && claim.hasFailedService()));
+    List<String> failed = unhealthy ? placement.nameFailedChecks() : List.of();
     outbox.recordStateChange(
-        new StateChange.OwnerChanged(claim.bundle().groupNames(), acquired, peer, reason, detail));
+        new StateChange.OwnerChanged(
+            claim.bundle().groupNames(), acquired, peer, reason, failed, detail));
   }
 }

@@ -24,6 +24,7 @@ public class BundlePlacement implements PlacementAdvisor {
   private final Voting voting;
   private final Electorate electorate;
   private final Ranking ranking;
+  private final HealthComparison health;
   private final RequestSchedule schedule;
   private final Preemption preemption;
 
@@ -38,6 +39,7 @@ public class BundlePlacement implements PlacementAdvisor {
     this.voting = context.voting();
     this.electorate = voting.electorate();
     this.ranking = context.ranking();
+    this.health = context.health();
     this.schedule = new RequestSchedule(claim, ranking);
     this.preemption = new Preemption(claim, context);
   }
@@ -232,6 +234,10 @@ public class BundlePlacement implements PlacementAdvisor {
                 ranking
                     .chooseOwner(now, claim, preemption::noFailbackReason)
                     .map(Placement.Verdict::toWanted));
+  }
+
+  public List<String> nameFailedChecks() {
+    return health.nameFailedChecks(claim);
   }
 
   public Optional<PeerOwnershipState> previousHolder() {

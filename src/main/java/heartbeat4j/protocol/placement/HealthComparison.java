@@ -12,6 +12,7 @@ import heartbeat4j.protocol.model.status.Status;
 import heartbeat4j.protocol.resources.Checks;
 import heartbeat4j.protocol.safety.voting.ClaimState;
 import heartbeat4j.protocol.safety.voting.Electorate;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -85,6 +86,10 @@ public final class HealthComparison {
         .filter(reason -> !reason.isEmpty())
         .distinct()
         .collect(Collectors.joining(", "));
+  }
+
+  List<String> nameFailedChecks(ClaimState claim) {
+    return claim.bundle().groupNames().stream().flatMap(checks::nameFailures).distinct().toList();
   }
 
   /** Whether the group's reason is a failed monitor that {@link #describeLocalProblems} lists. */

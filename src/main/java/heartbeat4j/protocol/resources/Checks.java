@@ -11,6 +11,7 @@ import heartbeat4j.protocol.model.policy.Check;
 import heartbeat4j.protocol.model.policy.HealthRules;
 import heartbeat4j.protocol.model.policy.Policy;
 import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.model.status.Status;
 import heartbeat4j.protocol.model.step.Event;
 import heartbeat4j.protocol.model.step.Outbox;
@@ -361,6 +362,15 @@ public final class Checks {
       }
     }
     return String.join(", ", reasons);
+  }
+
+  /** The group's failing checks and monitors, without arguments, which can hold passwords. */
+  public Stream<String> nameFailures(GroupName group) {
+    return Stream.concat(
+        states.values().stream()
+            .filter(it -> it.isFailingFor(group))
+            .map(it -> it.check.name().text().split("::", 2)[0]),
+        resources.unhealthyResources(group).map(Resource::publicName));
   }
 
   public Optional<String> monitorFailure(GroupName group) {

@@ -25,6 +25,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The monitored resources of one group: which to check next, and which to restart. */
 final class ResourceMonitors {
@@ -221,8 +222,7 @@ final class ResourceMonitors {
               .formatted(unhealthy ? "unhealthy" : "healthy again", group),
           reason.orElse(recoveryReason));
       outbox.recordStateChange(
-          new StateChange.GroupHealth(
-              group, !unhealthy, resourcesWithFailures(), reason.orElse(recoveryReason)));
+          new StateChange.GroupHealth(group, !unhealthy, reason.orElse(recoveryReason)));
     }
   }
 
@@ -248,6 +248,10 @@ final class ResourceMonitors {
         .filter(MonitoredService::hasRecordedFailures)
         .map(MonitoredService::resource)
         .toList();
+  }
+
+  Stream<Resource> unhealthyResources() {
+    return services.stream().filter(MonitoredService::isUnhealthy).map(MonitoredService::resource);
   }
 
   void clearFailures(String reason) {

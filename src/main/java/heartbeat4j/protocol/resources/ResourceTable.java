@@ -32,6 +32,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** The runners of all resource groups on this node, addressable by name or by resource set. */
 public final class ResourceTable implements LocalResources {
@@ -805,6 +806,10 @@ public final class ResourceTable implements LocalResources {
 
   Optional<String> monitorFailure(GroupName name) {
     return findRunner(name).flatMap(runner -> runner.monitors().unhealthyReason());
+  }
+
+  Stream<Resource> unhealthyResources(GroupName name) {
+    return findRunner(name).stream().flatMap(runner -> runner.monitors().unhealthyResources());
   }
 
   /** See {@link ResourceMonitors#forgetResults}. */

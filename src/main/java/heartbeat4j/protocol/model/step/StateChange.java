@@ -33,8 +33,7 @@ public sealed interface StateChange {
   record CheckChanged(CheckName name, boolean good, String detail) implements StateChange {}
 
   /** Failed monitors make this node unhealthy for the group, or no longer do. */
-  record GroupHealth(GroupName group, boolean healthy, List<Resource> failed, String detail)
-      implements StateChange {}
+  record GroupHealth(GroupName group, boolean healthy, String detail) implements StateChange {}
 
   /** A monitor has found a resource failed, which is now restarted. */
   record MonitorFailed(GroupName group, Resource resource, String detail) implements StateChange {}
@@ -43,12 +42,14 @@ public sealed interface StateChange {
    * This node has become the owner of these groups, or has begun to release them.
    *
    * @param peer the previous or the next owner
+   * @param failedChecks the checks and monitors that cause a release, without their arguments
    */
   record OwnerChanged(
       List<GroupName> groups,
       boolean acquired,
       Optional<NodeName> peer,
       OwnershipReason reason,
+      List<String> failedChecks,
       String detail)
       implements StateChange {}
 }
