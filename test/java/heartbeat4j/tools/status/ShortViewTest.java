@@ -47,12 +47,12 @@ class ShortViewTest {
         secondary  active  3       0.4 s ago  eth0 up
 
         GROUP               STATE    NODE       AGE  RESOURCES
-        192.0.2.10/24/eth0  running  primary    3 h  IPaddr nginx MailTo::ops::web
+        192.0.2.10/24/eth0  running  primary    3 h  192.0.2.10 nginx MailTo::ops::web
         drbddisk::r0        running  primary    3 h  drbddisk Filesystem postgresql
-        192.0.2.12          running  primary    3 h  IPaddr
-        192.0.2.13          running  secondary  3 h  IPaddr a-service b-service +3
-        192.0.2.14          running  secondary  3 h  IPaddr named
-        192.0.2.15          running  secondary  3 h  IPaddr ldirectord::lb.cf
+        192.0.2.12          running  primary    3 h  192.0.2.12
+        192.0.2.13          running  secondary  3 h  192.0.2.13 a-service b-service +3
+        192.0.2.14          running  secondary  3 h  192.0.2.14 named
+        192.0.2.15          running  secondary  3 h  192.0.2.15 ldirectord::lb.cf
         """,
         screen(sixGroups("secondary")));
   }

@@ -49,7 +49,7 @@ final class GroupTable {
     for (ResourceView view : group.resources()) {
       Resource resource = Resource.parse(Resource.shortenDatabases(view.text()));
       boolean namesGroup = texts.isEmpty() && group.label().isEmpty();
-      scripts.add(namesGroup ? resource.script() : resource.publicName());
+      scripts.add(resource.publicName());
       texts.add((namesGroup || resource.isVirtualIp()) ? scripts.getLast() : resource.text());
     }
     String list = String.join(" ", texts);
