@@ -8,6 +8,7 @@ import heartbeat4j.linux.process.ScriptRunnerTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -93,6 +94,21 @@ class AddressScriptsIT extends ScriptNetwork {
     ScriptRunnerTest.await(
         () -> ProcessHandle.of(announcer).filter(ProcessHandle::isAlive).isEmpty());
     assertEquals(2, lines(announced).size(), lines(announced).toString());
+  }
+
+  @Test
+  void cronJobOfTheManualRunsOnlyWithTheVirtualIp() throws Exception {
+    String page = Files.readString(Path.of("src/site/markdown/services.md"));
+    String line = page.lines().filter(it -> it.contains("* * * root ")).findFirst().orElseThrow();
+    String job = line.split(" root ", 2)[1].replace("/usr/local/bin/report", "echo ran");
+    List<String> command = new ArrayList<>(namespacePrefix());
+    command.addAll(List.of("env", "PATH=/usr/bin:/bin", "sh", "-c", job));
+
+    script("IPaddr2", "198.51.100.100", "start");
+    assertEquals("ran", ScriptCall.run(directory, Map.of(), command).output().strip());
+
+    script("IPaddr2", "198.51.100.100", "stop");
+    assertEquals("", ScriptCall.run(directory, Map.of(), command).output());
   }
 
   @Test

@@ -48,6 +48,7 @@ class SystemdResourcesIT {
       new UnitJobs(cluster.lab, cluster.primary).check();
       cluster.lab.hosts().forEach(SystemdResourcesIT::install);
       aUnitIsStoppedOnlyWhenItsMembersAre(cluster.secondary);
+      aTimerRunsItsJobOnlyWhileItIsStarted(cluster, cluster.secondary);
       new UnitResults(cluster.lab, cluster.secondary).check();
       cluster.secondary.remove("log/units");
 
@@ -106,6 +107,20 @@ class SystemdResourcesIT {
     assertEquals(3, host.run(script, "all.target", "status").exit());
     assertEquals(0, host.run(script, "missing.service", "stop").exit());
     assertEquals(1, host.run(script, "missing.service", "start").exit());
+  }
+
+  private static void aTimerRunsItsJobOnlyWhileItIsStarted(Cluster cluster, LabHost host) {
+    String script = Program.HOME.toAbsolutePath() + "/share/heartbeat/systemd-resource";
+    writeUnit(host, "report.timer", "[Timer]\nOnCalendar=*:*:*\nAccuracySec=1ms\n");
+    writeUnit(host, "report.service", "[Service]\nExecStart=/bin/sh -c 'echo ran >/var/log/job'\n");
+    assertEquals(3, host.run(script, "report.timer", "status").exit());
+
+    host.run(script, "report.timer", "start").mustSucceed();
+
+    cluster.lab.await("the job runs", () -> host.log("job").contains("ran"));
+    host.run(script, "report.timer", "status").mustSucceed();
+    host.run(script, "report.timer", "stop").mustSucceed();
+    assertEquals("inactive", host.run("systemctl", "is-active", "report.timer").line());
   }
 
   private static void onlyAMonitorPassesItsInterval(Cluster cluster) {
