@@ -1,6 +1,7 @@
 package heartbeat4j.daemon.resource;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -119,6 +120,7 @@ class ApplicationChecksTest {
 
       assertEquals(
           "UNKNOWN the server is full; raise its connection limit", run(url, SHORT).join());
+      assertFalse(ServerLoad.isFull(URI.create("http://192.0.2.1" + port)), "another host");
       try (ServerSocket other =
           new ServerSocket(server.getLocalPort(), 5, InetAddress.ofLiteral("127.0.0.2"))) {
         var otherUrl = URI.create("http://127.0.0.2:" + other.getLocalPort());

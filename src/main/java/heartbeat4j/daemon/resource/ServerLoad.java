@@ -1,6 +1,9 @@
 package heartbeat4j.daemon.resource;
 
 import heartbeat4j.linux.HelperProcess;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -20,6 +23,9 @@ final class ServerLoad {
 
   /** Whether the server has read everything on most of the connections that it has accepted. */
   static boolean isFull(URI url) {
+    if (!isLocal(url.getHost())) {
+      return false;
+    }
     int port = url.getPort() > 0 ? url.getPort() : url.getScheme().equals("https") ? 443 : 80;
     // Other servers may listen on the same port of other addresses.
     String address = url.getHost() + ":" + port;
@@ -27,6 +33,15 @@ final class ServerLoad {
     List<String> accepted = sockets("state established state close-wait src " + local);
     long served = accepted.stream().filter(it -> it.matches("ESTAB +0 .*")).count();
     return served >= CLIENTS_MIN && 2 * served > accepted.size();
+  }
+
+  private static boolean isLocal(String host) {
+    try {
+      InetAddress address = InetAddress.getByName(host);
+      return address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null;
+    } catch (IOException e) {
+      return false;
+    }
   }
 
   private static List<String> sockets(String filter) {
