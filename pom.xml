@@ -27,8 +27,8 @@
     <!-- The profiles "smoke", "rest" and "long" select tests with these JUnit tag expressions. -->
     <unit.tags/>
     <live.tags/>
-    <!-- Only the profiles "release-tests" and "services" run the tests with these tags. -->
-    <live.excludedTags>release | services</live.excludedTags>
+    <!-- Only the profiles "release-tests" and "services" run these tests. -->
+    <live.excludedTags>release | (services &amp; !routine)</live.excludedTags>
     <!-- The profile "coverage" sets this to the JVM option that loads JaCoCo. -->
     <coverage.agent/>
     <format.mode>check</format.mode>

@@ -5,6 +5,11 @@ on:
     branches: [main]
   pull_request:
   workflow_call:
+    inputs:
+      parts:
+        description: The options of test/run, as a JSON array
+        type: string
+        required: true
 
 permissions:
   contents: read
@@ -31,10 +36,10 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        # Each test of "test/run --all" belongs to exactly one of these.
-        part: [unit, live]
+        # Each test of "test/run --all" belongs to exactly one of the default parts.
+        part: ${{ fromJSON(inputs.parts || '["unit", "live"]') }}
     runs-on: ubuntu-24.04
-    timeout-minutes: 120
+    timeout-minutes: 240
     container:
       # The tests use Debian 12's packages, including its Heartbeat.
       image: debian:12
@@ -63,6 +68,12 @@ jobs:
       - name: Allow the user namespace of the demo without root, which Ubuntu's kernel restricts
         if: matrix.part == 'live'
         run: sysctl --ignore --write kernel.apparmor_restrict_unprivileged_userns=0
+      - name: Install micromamba, which fetches other versions of PostgreSQL
+        if: matrix.part == 'services'
+        uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+          micromamba-binary-path: /usr/local/bin/micromamba
       - name: Run the tests
         run: test/run --${{ matrix.part }}
       - name: Fail if a test was skipped

@@ -1,5 +1,5 @@
 # Simulates seeds that no earlier run has used; they are derived from the time. A failure prints the
-# command that replays its seed.
+# command that replays its seed. Also runs the tests with real services, which take too long for CI.
 name: Nightly
 
 on:
@@ -38,3 +38,8 @@ jobs:
         with:
           name: test-reports-${{ matrix.test }}
           path: target/surefire-reports
+
+  services:
+    uses: ./.github/workflows/ci.yml
+    with:
+      parts: '["services"]'

@@ -36,6 +36,8 @@ jobs:
   test:
     needs: check-tag
     uses: ./.github/workflows/ci.yml
+    with:
+      parts: '["unit", "live", "services"]'
 
   build:
     needs: check-tag

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The driver with real servers, after ill-timed crashes and an operator's changes. */
 @Tag("services")
+@Tag("routine")
 class PostgresqlSafetyIT {
   @TempDir static Path shared;
 

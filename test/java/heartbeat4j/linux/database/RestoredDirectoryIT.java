@@ -14,9 +14,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests how the driver recognises a restored directory, and how it begins a timeline for one. */
+@Tag("routine")
 class RestoredDirectoryIT extends ServerPair {
   @Test
   void copyOfTheStoppedDirectoryIsOutdatedByTheNextStart() throws IOException {

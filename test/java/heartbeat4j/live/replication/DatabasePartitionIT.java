@@ -8,6 +8,7 @@ import heartbeat4j.live.replication.DatabaseLab.Carol;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +26,7 @@ class DatabasePartitionIT extends SharedDatabaseLab {
 
   @Test
   @Order(1)
+  @Tag("routine")
   void primaryWhoseDaemonHangsAcknowledgesNothingAfterTheTakeover() {
     LabHost former = primary();
     LabHost next = replica();

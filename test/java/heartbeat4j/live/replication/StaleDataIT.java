@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
@@ -29,6 +30,7 @@ class StaleDataIT extends SharedDatabaseLab {
 
   @Test
   @Order(1)
+  @Tag("routine")
   void staleReplicaWaitsForThePrimary() {
     LabHost primary = primary();
     LabHost replica = replica();
