@@ -112,7 +112,10 @@ public record StatusProblem(
     TAKEOVER_PENDING(
         "the groups of dead node %s have not been taken over",
         "run `ha explain` to see what the takeover waits for"),
-    /** Its latest test or use has failed. Critical if the agent only pretends to fence. */
+    /**
+     * Its latest test or use has failed. Critical if the agent may confirm while the node still
+     * runs.
+     */
     FENCE_DEVICE_FAILED(
         "a fence device of %s is not operational",
         "check the device and its credentials; test it with `ha fence --dry-run`"),
@@ -164,7 +167,8 @@ public record StatusProblem(
     SETTINGS_IGNORED("node %s ignores maintenance, standby and disabled groups", "upgrade %s"),
     MEMBERS_DIFFER(
         "no group starts, because %s has other cluster settings",
-        "on this node (unless a member change was interrupted: repeat that), run `ha apply`"),
+        "undo a temporary \"quorum off\", or repeat an interrupted member change; otherwise,"
+            + " on this node, run `ha apply`"),
     REMOVED_NODE_ALIVE(
         "no group starts, because the removed node %s is alive",
         "stop and disable heartbeat on %s"),
@@ -289,7 +293,7 @@ public record StatusProblem(
     STRAY_RESOURCE(
         SubjectType.GROUP,
         "a resource of group %s runs outside the cluster's control",
-        "stop that copy manually, then check the data; to find it, on its node run `ha status`"),
+        "stop that copy manually, then check the data; to find it on its node, run `ha status`"),
     /**
      * After a failed start, the warning stays until a start succeeds there or that daemon restarts.
      */
@@ -326,7 +330,7 @@ public record StatusProblem(
     CONFIGURATION_DIFFERS(
         "the configuration of %s differs",
         "on this node (or on %s, to keep a manual edit there), run `ha apply`"),
-    NODE_OUTDATED("node %s is outdated", "to give %s the newest files, run on any node `ha apply`"),
+    NODE_OUTDATED("node %s is outdated", "on any node, give %s the newest files with `ha apply`"),
     /** A change of haresources has not finished after 30 s. */
     RELOAD_INCOMPLETE(
         "the resources on %s do not match its haresources",
