@@ -66,6 +66,7 @@ class DeviceReleaseIT {
       one.awaitLog("waits for the holder of its disk");
       assertTrue(status(one).contains(IN_CONTAINER));
       cluster.lab.await("the peer warns too", () -> status(other).contains(DISK_HELD));
+      assertEquals(1, other.command("ha", "disable", "Svc::p").exit());
       assertEquals(List.of(one.name()), cluster.owners("s"));
       shell(one, END_HOLDER);
       awaitRunning(cluster, other);

@@ -75,11 +75,13 @@ public final class SettingCommands {
     }
 
     int withStatus(Function<StatusDocument, ExitCode> action) {
-      DaemonEndpoint daemon =
-          ControlClient.endpointAt(RuntimePaths.of(System.getenv()).controlSocket());
-      return new ProgressReporter(daemon, spec.commandLine().getOut()::println, this::printError)
+      return new ProgressReporter(daemon(), spec.commandLine().getOut()::println, this::printError)
           .withStatus(action)
           .number();
+    }
+
+    static DaemonEndpoint daemon() {
+      return ControlClient.endpointAt(RuntimePaths.of(System.getenv()).controlSocket());
     }
 
     void printError(String text) {
@@ -282,12 +284,28 @@ public final class SettingCommands {
     }
 
     private ExitCode disable(List<String> groups) {
+      Optional<String> obstacle =
+          WaitReasons.queryStatus(daemon()).flatMap(it -> findHeldDiskOfPeer(it, groups));
+      if (obstacle.isPresent()) {
+        printError("nothing was changed, because " + obstacle.get());
+        return ExitCode.FAILURE;
+      }
       return applySettings(
           "disabled",
           groups,
           true,
           expiry.time(),
           it -> WaitGoals.allStopped(selection.groupsIn(it)));
+    }
+
+    /** Only the owner knows which of its groups has the held disk, and refuses just that one. */
+    private static Optional<String> findHeldDiskOfPeer(StatusDocument status, List<String> groups) {
+      return groups.stream()
+          .flatMap(it -> status.findGroup(it).stream())
+          .flatMap(it -> it.cluster().owners().stream())
+          .filter(it -> !it.equals(status.self()) && WaitReasons.heldDisk(status, it).isPresent())
+          .findFirst()
+          .map(it -> "a stop on " + it + " might not release a disk; run the command there");
     }
   }
 
