@@ -91,7 +91,13 @@ remove_labs() {
     for program in java c; do lab "$program" down >/dev/null 2>&1; done
 }
 
+# Waits until the machine is idle, or says that it is not.
+await_idle_machine() {
+    run_java heartbeat4j.live.bench.IdleMachine
+}
+
 hardware() {
+    await_idle_machine
     printf '%s, %s processors (%s), kernel %s, load %s\n' "$(date -u +%FT%TZ)" "$(nproc)" \
         "$(LC_ALL=C lscpu | sed -n '/^Model name:/ { s/^[^:]*: *//p; q; }')" \
         "$(uname -r)" "$(cut -d' ' -f1-3 /proc/loadavg)"

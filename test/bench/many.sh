@@ -15,4 +15,5 @@ number='^[1-9][0-9]{0,3}$'
 [[ $addresses =~ $number && $rounds =~ $number ]] || die "usage: many.sh [ADDRESSES [ROUNDS]]"
 [ "$(id -u)" = 0 ] || die "run it as root: hosts are made of network namespaces"
 mkdir -p "$results"
+await_idle_machine
 run_java heartbeat4j.live.bench.ManyBench "$addresses" "$rounds" lines line | tee "$results/many.txt"

@@ -16,4 +16,5 @@ number='^[1-9][0-9]{0,3}$'
 [[ $groups =~ $number && $rounds =~ $number ]] || die "usage: monitoring.sh [GROUPS [ROUNDS]]"
 [ "$(id -u)" = 0 ] || die "run it as root: hosts are made of network namespaces"
 mkdir -p "$results"
+await_idle_machine
 run_java heartbeat4j.live.bench.MonitoringBench "$groups" "$rounds" | tee "$results/monitoring.txt"

@@ -14,4 +14,5 @@ set -- "${1:-16}" "${2:-250}" "${3:-4}"
 [ "$(id -u)" = 0 ] || die "run it as root: hosts are made of network namespaces"
 mkdir -p "$results"
 ensure_aot_caches || exit
+await_idle_machine
 run_java heartbeat4j.live.bench.NodesBench "$@" | tee "$results/nodes.txt"

@@ -2,13 +2,16 @@
 # Outages of a replicated PostgreSQL database under heartbeat4j and under Patroni, in turn, in one
 # run, and the cost of heartbeat4j in throughput and CPU time.
 #
-#   usage: postgresql.sh [ROUNDS [PART]... [CLUSTER]...]     default: 3 rounds of everything; as root
+#   usage: postgresql.sh [ROUNDS [PART]... [CLUSTER]...]     default: 3 rounds; as root
 #
-#   PART      primary-cut, replica-cut, switchover, throughput or idle
-#   CLUSTER   heartbeat4j, patroni-defaults or patroni-fastest
+#   PART      primary-cut, replica-cut, switchover, throughput, idle, and only if named: calm
+#   CLUSTER   heartbeat4j, heartbeat4j-fast, patroni-defaults, patroni-fastest, and only if named:
+#             heartbeat4j-archive, heartbeat4j-large
 #
 # Clusters    Each has a primary, a synchronous replica and a third host, which is the witness or
 #             only an etcd member. heartbeat4j runs with the files of ha init and ha replica init.
+#             Its variants have keepalive 60ms and deadtime 500ms (fast), an archive_command that
+#             takes 0.5 s (archive), or 100 databases with 10 GB in all (large).
 #             Patroni has synchronous_mode, etcd on all three hosts, and the PostgreSQL settings of
 #             ha replica init. Its defaults are ttl 30, loop_wait 10 and retry_timeout 10; the
 #             fastest timing that its current releases allow is 20, 1 and 3.
@@ -18,12 +21,14 @@
 #             a proxy nor a dead node delays Patroni's client.
 # Outage      The longest gap between acknowledged rows, for a fault after 4 s of load. The run fails
 #             if an acknowledged row is missing. A power cut keeps the page cache, so it does not
-#             test fsync. A host boots again while the next cluster is being measured.
+#             test fsync. Each measurement waits until all clusters have recovered and the machine is idle.
 # Throughput  pgbench with 8 clients for 8 s, on the same hosts and data: twice a round with
 #             heartbeat4j, and twice with all its daemons stopped and PostgreSQL started by hand.
 #             Two unmeasured runs follow each start, on both sides.
 # Idle        CPU time of the daemon's unit, which includes psql, and of that session's backend, for
 #             30 s in two further clusters, with and without a database, at least 3 minutes old.
+# Calm        The failovers, and the nodes declared dead, in 30 minutes of pgbench with 8 clients, a
+#             checkpoint each minute and three compressed base backups on the primary.
 #
 # Results in target/bench: postgresql.txt, and the hosts' logs in postgresql-logs.
 set -u
@@ -33,7 +38,7 @@ set -u
 rounds=${1:-3}
 [[ $rounds =~ ^[1-9][0-9]{0,2}$ ]] || die "\"$rounds\" is not a number of rounds from 1 to 999"
 for word in "${@:2}"; do
-    [[ $word =~ ^((primary|replica)-cut|switchover|throughput|idle|heartbeat4j|patroni-(defaults|fastest))$ ]] ||
+    [[ $word =~ ^((primary|replica)-cut|switchover|throughput|idle|calm|heartbeat4j(-(fast|archive|large))?|patroni-(defaults|fastest))$ ]] ||
         die "\"$word\" is neither a part nor a cluster; the head of this script lists them"
 done
 check_machine

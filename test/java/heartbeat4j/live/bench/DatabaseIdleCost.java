@@ -46,6 +46,7 @@ final class DatabaseIdleCost implements AutoCloseable {
 
   void measure() throws InterruptedException {
     Thread.sleep(AGE_MIN.minusNanos(System.nanoTime() - startedNanos));
+    IdleMachine.await();
     List<Reading> before = readAll();
     Thread.sleep(IDLE_TIME);
     List<Reading> after = readAll();

@@ -8,13 +8,52 @@ import java.util.List;
 
 /** Runs the database with heartbeat4j, a witness and a virtual IP, as its commands set that up. */
 final class Heartbeat4jDatabase implements ManagedDatabase {
+  private static final String FAST_TIMING =
+      """
+      sed -i 's/^keepalive .*/keepalive 60ms/; s/^deadtime .*/deadtime 500ms/' /etc/ha.d/ha.cf
+      ha apply --yes
+      """;
+
+  private static final String SLOW_ARCHIVE =
+      """
+      pg_conftool %1$s main set archive_mode on
+      pg_conftool %1$s main set archive_command 'sleep 0.5'
+      """
+          .formatted(DatabaseLab.VERSION);
+
+  /** With the sample, that makes 100 databases and 10 GB. */
+  private static final String MORE_DATABASES =
+      """
+      runuser -u postgres -- sh -ec '
+          createdb more1
+          pgbench --initialize --quiet --scale=6 more1
+          for n in $(seq 2 99); do createdb --strategy=file_copy --template=more1 more$n; done'
+      """;
+
+  /** How the cluster differs from the one of the manual's recipe. */
+  enum Variant {
+    NONE,
+    FAST,
+    ARCHIVE,
+    LARGE
+  }
+
   private final DatabaseLab hosts;
 
-  Heartbeat4jDatabase(DatabaseLab hosts) {
+  Heartbeat4jDatabase(DatabaseLab hosts, Variant variant) {
     this.hosts = hosts;
+    if (variant == Variant.ARCHIVE) {
+      hosts.dataNodes().forEach(it -> DatabaseLab.sh(it, SLOW_ARCHIVE));
+    }
     DatabaseLab.sh(hosts.alice, "systemctl start " + DatabaseLab.UNIT);
+    if (variant == Variant.LARGE) {
+      DatabaseLab.sh(hosts.alice, MORE_DATABASES);
+    }
     startWithoutDatabase(hosts);
     addDatabase(hosts);
+    if (variant == Variant.FAST) {
+      DatabaseLab.sh(hosts.alice, FAST_TIMING);
+    }
   }
 
   /** Starts a cluster that has only the virtual IP. */

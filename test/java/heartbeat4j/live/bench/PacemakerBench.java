@@ -105,6 +105,7 @@ final class PacemakerBench {
   private void awaitSteadyState(PageWatch client, LabHost server) throws InterruptedException {
     awaitIdle();
     Thread.sleep(REST);
+    IdleMachine.await();
     awaitPage(client, server);
   }
 

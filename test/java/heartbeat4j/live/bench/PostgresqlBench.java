@@ -3,6 +3,7 @@ package heartbeat4j.live.bench;
 import static java.util.stream.Collectors.joining;
 
 import heartbeat4j.live.bench.DatabaseOutages.Fault;
+import heartbeat4j.live.bench.Heartbeat4jDatabase.Variant;
 import heartbeat4j.live.lab.LabHost;
 import heartbeat4j.live.lab.Shell;
 import heartbeat4j.live.replication.DatabaseLab;
@@ -27,6 +28,9 @@ final class PostgresqlBench {
   /** A column of the table of outages. */
   private enum Manager {
     HEARTBEAT4J("heartbeat4j"),
+    HEARTBEAT4J_FAST("heartbeat4j, fast"),
+    HEARTBEAT4J_ARCHIVE("heartbeat4j, slow archive"),
+    HEARTBEAT4J_LARGE("heartbeat4j, 10 GB"),
     PATRONI_DEFAULTS("Patroni, defaults"),
     PATRONI_FASTEST("Patroni, fastest");
 
@@ -35,13 +39,25 @@ final class PostgresqlBench {
     Manager(String title) {
       this.title = title;
     }
+
+    boolean isPatroni() {
+      return this == PATRONI_DEFAULTS || this == PATRONI_FASTEST;
+    }
   }
 
   /** A part of the benchmark that is not a fault. */
   private enum Cost {
     IDLE,
-    THROUGHPUT
+    THROUGHPUT,
+    CALM
   }
+
+  private static final List<Manager> DEFAULT_MANAGERS =
+      List.of(
+          Manager.HEARTBEAT4J,
+          Manager.HEARTBEAT4J_FAST,
+          Manager.PATRONI_DEFAULTS,
+          Manager.PATRONI_FASTEST);
 
   private final Path logs;
   private final int rounds;
@@ -50,16 +66,17 @@ final class PostgresqlBench {
   private final List<Cost> costs;
   private final Map<Manager, DatabaseLab> labs = new EnumMap<>(Manager.class);
   private final Map<Manager, DatabaseOutages> outages = new EnumMap<>(Manager.class);
+  private final Map<Manager, Heartbeat4jDatabase> ours = new EnumMap<>(Manager.class);
 
   private PostgresqlBench(Path logs, int rounds, List<String> words) {
     this.logs = logs;
     this.rounds = rounds;
     List<Manager> named = select(Manager.values(), words);
-    managers = named.isEmpty() ? List.of(Manager.values()) : named;
+    managers = named.isEmpty() ? DEFAULT_MANAGERS : named;
     boolean allParts =
         select(Fault.values(), words).isEmpty() && select(Cost.values(), words).isEmpty();
     faults = allParts ? List.of(Fault.values()) : select(Fault.values(), words);
-    costs = allParts ? List.of(Cost.values()) : select(Cost.values(), words);
+    costs = allParts ? List.of(Cost.IDLE, Cost.THROUGHPUT) : select(Cost.values(), words);
   }
 
   /** Arguments: the directory for the logs, the number of rounds, and the parts and clusters. */
@@ -82,17 +99,19 @@ final class PostgresqlBench {
         .toList();
   }
 
-  /** No Patroni runs while the costs are measured. The idle clusters age during the faults. */
+  /** No other cluster runs while the costs are measured. The idle ones age during the faults. */
   private void run() throws IOException, InterruptedException {
     Optional<DatabaseIdleCost> idle =
         measures(Cost.IDLE) ? Optional.of(new DatabaseIdleCost()) : Optional.empty();
-    Optional<Heartbeat4jDatabase> ours =
-        faults.isEmpty() && !measures(Cost.THROUGHPUT) ? Optional.empty() : startClusters();
+    startClusters();
     if (!faults.isEmpty()) {
       measureOutages();
-      ours.ifPresent(this::printRatios);
-      close(Manager.PATRONI_DEFAULTS);
-      close(Manager.PATRONI_FASTEST);
+      ours.keySet().forEach(this::printRatios);
+    }
+    for (Manager manager : managers) {
+      if (!isNeededAfterFaults(manager)) {
+        close(manager);
+      }
     }
     if (idle.isPresent()) {
       try (DatabaseIdleCost cost = idle.get()) {
@@ -100,7 +119,10 @@ final class PostgresqlBench {
       }
     }
     if (measures(Cost.THROUGHPUT)) {
-      new DatabaseThroughput(ours.orElseThrow()).measure(rounds);
+      new DatabaseThroughput(ours.get(Manager.HEARTBEAT4J)).measure(rounds);
+    }
+    if (costs.contains(Cost.CALM)) {
+      ours.forEach((manager, cluster) -> new DatabaseCalm(cluster).measure(manager.title));
     }
   }
 
@@ -108,28 +130,41 @@ final class PostgresqlBench {
     return costs.contains(cost) && managers.contains(Manager.HEARTBEAT4J);
   }
 
-  private Optional<Heartbeat4jDatabase> startClusters() {
-    Optional<Heartbeat4jDatabase> ours = Optional.empty();
+  private boolean isNeededAfterFaults(Manager manager) {
+    return (manager == Manager.HEARTBEAT4J && measures(Cost.THROUGHPUT))
+        || (costs.contains(Cost.CALM) && !manager.isPatroni());
+  }
+
+  private void startClusters() {
+    List<Manager> needed =
+        managers.stream().filter(it -> !faults.isEmpty() || isNeededAfterFaults(it)).toList();
+    if (needed.isEmpty()) {
+      return;
+    }
     try (SampleDatabase sample = new SampleDatabase()) {
-      startPatroni(Manager.PATRONI_DEFAULTS, PatroniDatabase.Timing.DEFAULTS, sample);
-      startPatroni(Manager.PATRONI_FASTEST, PatroniDatabase.Timing.FASTEST, sample);
-      if (managers.contains(Manager.HEARTBEAT4J)) {
-        ours = Optional.of(new Heartbeat4jDatabase(build(Manager.HEARTBEAT4J, sample)));
-        outages.put(
-            Manager.HEARTBEAT4J, new DatabaseOutages(Manager.HEARTBEAT4J.title, ours.get()));
+      // Patroni first, because it copies its data in the background.
+      for (Manager manager : needed.reversed()) {
+        ManagedDatabase cluster = start(manager, build(manager, sample));
+        outages.put(manager, new DatabaseOutages(manager.title, cluster));
+        if (cluster instanceof Heartbeat4jDatabase own) {
+          ours.put(manager, own);
+        }
       }
     }
     outages.values().forEach(it -> it.cluster().awaitPrimary());
     // Otherwise the kernel would write the copies to disk during a measurement.
     labs.values().forEach(it -> DatabaseLab.sh(it.alice, "sync -f /var/lib/postgresql"));
-    return ours;
   }
 
-  private void startPatroni(Manager manager, PatroniDatabase.Timing timing, SampleDatabase sample) {
-    if (managers.contains(manager) && !faults.isEmpty()) {
-      ManagedDatabase cluster = new PatroniDatabase(build(manager, sample), timing);
-      outages.put(manager, new DatabaseOutages(manager.title, cluster));
-    }
+  private static ManagedDatabase start(Manager manager, DatabaseLab hosts) {
+    return switch (manager) {
+      case HEARTBEAT4J -> new Heartbeat4jDatabase(hosts, Variant.NONE);
+      case HEARTBEAT4J_FAST -> new Heartbeat4jDatabase(hosts, Variant.FAST);
+      case HEARTBEAT4J_ARCHIVE -> new Heartbeat4jDatabase(hosts, Variant.ARCHIVE);
+      case HEARTBEAT4J_LARGE -> new Heartbeat4jDatabase(hosts, Variant.LARGE);
+      case PATRONI_DEFAULTS -> new PatroniDatabase(hosts, PatroniDatabase.Timing.DEFAULTS);
+      case PATRONI_FASTEST -> new PatroniDatabase(hosts, PatroniDatabase.Timing.FASTEST);
+    };
   }
 
   private DatabaseLab build(Manager manager, SampleDatabase sample) {
@@ -144,6 +179,8 @@ final class PostgresqlBench {
     for (int round = 1; round <= rounds; round++) {
       for (Fault fault : faults) {
         for (DatabaseOutages cluster : outages.values()) {
+          outages.values().forEach(it -> it.cluster().awaitPrimary());
+          IdleMachine.await();
           cluster.measure(fault);
           load.add(ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage());
         }
@@ -166,23 +203,25 @@ final class PostgresqlBench {
         "| %s | %s |%n", title, outages.values().stream().map(cell).collect(joining(" | ")));
   }
 
-  private void printRatios(Heartbeat4jDatabase cluster) {
-    DatabaseOutages ours = outages.get(Manager.HEARTBEAT4J);
+  private void printRatios(Manager manager) {
     for (Fault fault : faults) {
-      double median = ours.seconds(fault).median();
+      double median = outages.get(manager).seconds(fault).median();
       Stream<String> ratios =
           managers.stream()
-              .filter(it -> it != Manager.HEARTBEAT4J)
+              .filter(Manager::isPatroni)
               .map(it -> describeRatio(median / outages.get(it).seconds(fault).median(), it));
       Stream<String> excess =
-          fault == Fault.PRIMARY_CUT ? Stream.of(describeExcess(median, cluster)) : Stream.empty();
+          fault == Fault.PRIMARY_CUT
+              ? Stream.of(describeExcess(median, ours.get(manager)))
+              : Stream.empty();
       Stream.concat(ratios, excess)
-          .forEach(it -> System.out.printf("%s, median: %s%n", fault.title, it));
+          .forEach(
+              it -> System.out.printf("%s, median of %s: %s%n", fault.title, manager.title, it));
     }
   }
 
   private static String describeRatio(double ratio, Manager other) {
-    return String.format(Locale.ROOT, "%.2f times that of %s", ratio, other.title);
+    return String.format(Locale.ROOT, "%.3f times that of %s", ratio, other.title);
   }
 
   private static String describeExcess(double seconds, Heartbeat4jDatabase cluster) {

@@ -115,6 +115,7 @@ final class ServiceBench {
   }
 
   private static double round(WebPair pair) {
+    IdleMachine.await();
     double missed =
         pair.lab
             .client()

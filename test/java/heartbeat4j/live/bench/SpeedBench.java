@@ -41,9 +41,6 @@ final class SpeedBench {
   /** How long the clusters must have been stable before a round. */
   private static final Duration REST = Duration.ofSeconds(4);
 
-  /** The pause before each event, in which the previous product finishes its takeover. */
-  private static final Duration PAUSE = Duration.ofMillis(400);
-
   private final int roundCount;
   private final int heartbeat3RoundCount;
   private final Path directory;
@@ -138,9 +135,10 @@ final class SpeedBench {
       throws IOException, InterruptedException {
     Map<Product, Duration> outages = new EnumMap<>(Product.class);
     for (Map.Entry<Product, TrialLab> lab : labs.entrySet()) {
+      IdleMachine.await();
       // Fixed waits would tie the event to one point between two heartbeats.
       long phase = ThreadLocalRandom.current().nextLong(trial.beat().toNanos() + 1);
-      Thread.sleep(PAUSE.plusNanos(phase));
+      Thread.sleep(Duration.ofNanos(phase));
       outages.put(lab.getKey(), lab.getValue().measureOutage());
     }
     StringBuilder progress = new StringBuilder("row " + rowOf(trial) + ", ms:");

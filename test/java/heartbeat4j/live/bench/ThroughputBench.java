@@ -123,6 +123,7 @@ final class ThroughputBench {
     both.forEach(series -> Wrk.run(lab.client(), series.address(), mode, 1));
     for (int round = 0; round < ROUNDS; round++) {
       for (Series series : round % 2 == 0 ? both : both.reversed()) {
+        IdleMachine.await();
         series.rounds().add(Wrk.run(lab.client(), series.address(), mode, ROUND_SECONDS));
       }
     }
