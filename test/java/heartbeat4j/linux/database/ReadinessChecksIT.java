@@ -45,6 +45,11 @@ class ReadinessChecksIT extends ServerPair {
         "the library is named",
         () -> bob.inspect().readiness().unmet().toString().contains("/absent"));
 
+    bob.configure("shared_buffers = 7TB\n");
+    awaitTrue(
+        "the size is named",
+        () -> bob.inspect().readiness().unmet().toString().contains("7TB exceeds the memory"));
+
     // A setting that only needs a restart is no error.
     bob.configure("shared_buffers = 20MB\n");
     awaitTrue(

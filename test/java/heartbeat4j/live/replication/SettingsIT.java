@@ -122,7 +122,8 @@ class SettingsIT extends SharedDatabaseLab {
   @Order(6)
   void valueThatFailsOnlyAtTheStartLeavesThePrimaryRunning() {
     String started = startTimeOfServer(cluster.alice);
-    append(cluster.alice, "conf.d/huge.conf", "huge_pages = on\nshared_buffers = 7TB");
+    String terabytesOfLocks = "huge_pages = on\nmax_pred_locks_per_transaction = 100000000";
+    append(cluster.alice, "conf.d/huge.conf", terabytesOfLocks);
 
     assertOutput(cluster.alice, RESTART, 1, "bob: PostgreSQL did not start", "former files");
 
@@ -214,6 +215,17 @@ class SettingsIT extends SharedDatabaseLab {
     append(cluster.alice, "conf.d/z.conf", "listen_addresses = '" + cluster.alice.address() + "'");
     assertOutput(cluster.alice, "ha replica apply --dry-run", 0, "VIRTUAL IP CAN BE REFUSED");
     inConfig(cluster.alice, "rm conf.d/z.conf");
+  }
+
+  @Test
+  @Order(12)
+  void editThatAlterSystemOverridesIsAnnounced() {
+    localSql(cluster.alice, "alter system set lock_timeout = '7min'");
+    append(cluster.alice, "conf.d/z.conf", "lock_timeout = 8min");
+
+    assertOutput(cluster.alice, APPLY, 0, "ALTER SYSTEM RESET lock_timeout");
+
+    assertShown("lock_timeout", "7min");
   }
 
   private void assertRejected(String file, String line, String... texts) {

@@ -112,6 +112,7 @@ record SessionCheck(
     String address = members.host().orElse("").replaceFirst("%.*", "");
     String query =
         QUERY.formatted(address)
+            + SettingConflicts.WITH_MEMORY
             + SettingConflicts.WITH_DATA
             + SettingConflicts.WITH_REPLICATION.formatted(address)
             + LoweredCommits.QUERY
@@ -170,6 +171,10 @@ record SessionCheck(
               UnmetCondition.Kind.RESTART_WOULD_FAIL,
               row.get(1),
               "raise that setting on " + members.self() + ", or remove those objects"));
+    }
+    for (List<String> row : select(rows, "memory")) {
+      String remedy = "lower that setting on " + members.self();
+      unmet.add(new UnmetCondition(UnmetCondition.Kind.RESTART_WOULD_FAIL, row.get(1), remedy));
     }
     for (List<String> row : select(rows, "refused")) {
       unmet.add(

@@ -1,14 +1,32 @@
 package heartbeat4j.linux.database;
 
-/** The queries for settings and access rules that are valid, but do not suit this cluster. */
+/** The queries for settings and access rules that are valid, but do not suit this node. */
 final class SettingConflicts {
-  /** Lists each value with which the server would not start, because its data has too much. */
-  static final String WITH_DATA =
+  /** The values that the next start would change. */
+  private static final String FUTURE =
       """
       WITH future AS (SELECT name, lower(coalesce((SELECT f.setting FROM pg_file_settings f
           WHERE lower(f.name) = s.name ORDER BY seqno DESC LIMIT 1), boot_val)) AS value
-        FROM pg_settings s WHERE pending_restart),
-      used (name, objects, number) AS (VALUES
+        FROM pg_settings s WHERE pending_restart)
+      """;
+
+  /** Finds buffers that the kernel would not grant. A value without a unit counts pages. */
+  static final String WITH_MEMORY =
+      FUTURE
+          + """
+      SELECT 'memory', name || ' = ' || upper(value) || ' exceeds the memory of the host'
+      FROM future WHERE name = 'shared_buffers' AND CASE
+          WHEN value ~ '^[0-9]{1,10}$' THEN value::bigint * 8192
+          WHEN value ~ '^[0-9]{1,6} *[kmgt]b$' THEN pg_size_bytes(value) END
+        > (SELECT 1024 * sum(size[1]::bigint) FROM regexp_matches(
+          pg_read_file('/proc/meminfo', 0, 4096, true), '(?:Mem|Swap)Total: *([0-9]+)', 'g') size);
+      """;
+
+  /** Lists each value with which the server would not start, because its data has too much. */
+  static final String WITH_DATA =
+      FUTURE
+          + """
+      , used (name, objects, number) AS (VALUES
         ('wal_level', 'logical replication slots', (SELECT count(*) FROM pg_replication_slots
           WHERE slot_type = 'logical' AND NOT temporary)),
         ('max_replication_slots', 'replication slots',

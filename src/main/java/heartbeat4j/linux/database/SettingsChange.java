@@ -122,7 +122,10 @@ public final class SettingsChange {
             ? cluster.asOwner(command).run(TRIAL_MAX)
             : cluster.showSetting("port");
     if (!trial.succeeded()) {
-      errors.add(withLine(cluster, ProgramErrors.describeSettingError(trial)));
+      String error = withLine(cluster, ProgramErrors.describeSettingError(trial));
+      // The running server reports the same place, with less detail.
+      errors.removeIf(it -> it.split(": ", 2)[0].equals(error.split(": ", 2)[0]));
+      errors.add(error);
     }
     return errors;
   }

@@ -124,6 +124,11 @@ final class ReplicaApply {
             ? "The data nodes have the same files"
             : "Each former file is kept in the configuration directory, as NAME"
                 + SettingsChange.BACKUP_SUFFIX);
+    String overridden = "warning: your edit has no effect until you run ALTER SYSTEM RESET ";
+    nodes.keySet().stream()
+        .flatMap(it -> copyTo(it).overriddenEdits())
+        .distinct()
+        .forEach(it -> coordinator.print(overridden + it));
     if (nodes.values().stream().noneMatch(Shared::checksRules)) {
       coordinator.print("warning: no server runs, so the access rules cannot be validated");
     }

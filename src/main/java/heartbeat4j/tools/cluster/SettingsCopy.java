@@ -35,6 +35,24 @@ record SettingsCopy(Shared source, Shared target) {
     return FileDiff.describeLines(activeLines(fileOf(target, name)), activeLines(derive(name)));
   }
 
+  /** The names of the edited settings for which a value from ALTER SYSTEM stays in force. */
+  Stream<String> overriddenEdits() {
+    List<String> overriding =
+        activeLines(fileOf(source, SettingsChange.ALTER_SYSTEM)).stream()
+            .map(SettingsCopy::keyOf)
+            .toList();
+    return changes().keySet().stream()
+        .filter(it -> !it.equals(SettingsChange.ALTER_SYSTEM))
+        .flatMap(this::addedLines)
+        .map(SettingsCopy::keyOf)
+        .filter(overriding::contains);
+  }
+
+  private Stream<String> addedLines(String name) {
+    List<String> present = activeLines(fileOf(target, name));
+    return activeLines(derive(name)).stream().filter(it -> !present.contains(it));
+  }
+
   static NodeFile fileOf(Shared node, String name) {
     return node.files().getOrDefault(name, NodeFile.MISSING);
   }
