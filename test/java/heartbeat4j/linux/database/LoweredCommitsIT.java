@@ -122,7 +122,6 @@ class LoweredCommitsIT extends ServerPair {
 
   private void followRemedies() throws IOException {
     for (var warning = findWarning(); warning.isPresent(); warning = findWarning()) {
-      String remedy = warning.get().remedy().text();
       String command = warning.get().remedy().command();
       String socket = Postmaster.find(alice.cluster()).orElseThrow().socketDirectory();
       PostgresqlNode.shell("cd / && PGHOST=" + socket + " " + command);

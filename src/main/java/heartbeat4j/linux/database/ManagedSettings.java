@@ -163,7 +163,6 @@ final class ManagedSettings {
 
   /** Changes the timeline that {@link #follow} keeps; without one, a replica follows the newest. */
   void setTimeline(Optional<Long> timeline) throws IOException {
-    Path file = directory().resolve(UPSTREAM);
     PostgresqlConfig config = cluster.readConfig();
     Map<String, String> settings = upstreamSettings(config);
     settings.remove(ReplicaTimeline.SETTING);

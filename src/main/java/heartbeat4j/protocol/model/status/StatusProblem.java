@@ -381,6 +381,8 @@ public record StatusProblem(
 
     private final SubjectType subjectType;
     private final String summary;
+
+    @SuppressWarnings("ImmutableEnumChecker") // It is a record of strings.
     private final NextStep remedy;
 
     /** A code whose subject is a node. */
