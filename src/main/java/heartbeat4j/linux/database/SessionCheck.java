@@ -49,7 +49,7 @@ record SessionCheck(
   /**
    * Each row begins with its kind, or with the name of a {@link ServerReadiness.Aspect}. Reading
    * pg_file_settings sets pending_restart without a reload. That flag stays when its line is
-   * removed.
+   * removed. Data with checksums needs no restart for the managed wal_log_hints.
    */
   private static final String QUERY =
       SETTINGS_QUERY
@@ -92,7 +92,10 @@ record SessionCheck(
           WHERE datcollversion <> pg_database_collation_actual_version(oid) ORDER BY oid;
           SELECT 'pending', string_agg(name, ', ') FROM pg_settings WHERE pending_restart
             AND (source = 'configuration file'
-              OR lower(name) IN (SELECT lower(name) FROM pg_file_settings)) HAVING count(*) > 0;
+              OR lower(name) IN (SELECT lower(name) FROM pg_file_settings))
+            AND name NOT IN (SELECT name FROM pg_file_settings WHERE name = 'wal_log_hints'
+              AND sourcefile ~ '/zz-heartbeat[^/]*$' AND current_setting('data_checksums') = 'on')
+            HAVING count(*) > 0;
           """
           + DATABASES_QUERY;
 
