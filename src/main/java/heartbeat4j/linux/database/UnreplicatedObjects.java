@@ -52,8 +52,8 @@ final class UnreplicatedObjects {
               psql.withName(ShellWords.quote("DROP TABLESPACE " + name))
                   .precededBy(
                       ("move its contents, which locks them, with ALTER DATABASE or with ALTER"
-                              + " TABLE (INDEX, MATERIALIZED VIEW) ALL IN TABLESPACE %s SET TABLESPACE"
-                              + " pg_default; then ")
+                              + " TABLE (INDEX, MATERIALIZED VIEW) ALL IN TABLESPACE %s SET"
+                              + " TABLESPACE pg_default; then ")
                           .formatted(name));
           case SLOT_ON_PRIMARY ->
               new NextStep("after a switchover or failover, create each slot again");
