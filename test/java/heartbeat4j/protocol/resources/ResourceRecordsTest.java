@@ -43,6 +43,22 @@ class ResourceRecordsTest {
   }
 
   @Test
+  void startThatTheRecordOfADatabaseForbidsIsNoFailureOfThisNode() {
+    Resource database = Resource.parse("primary::postgresql::15/main");
+    ScriptResult refusal = new ScriptResult(NOT_RUNNING, false, "", "");
+
+    records.recordStartOutcome(database, refusal);
+    records.recordStartOutcome(DISK, refusal);
+
+    assertFalse(records.hasAnyStartFailed(List.of(database)));
+    assertTrue(records.hasAnyStartFailed(List.of(DISK)));
+
+    records.recordStartOutcome(database, new ScriptResult(1, false, "", ""));
+
+    assertTrue(records.hasAnyStartFailed(List.of(database)));
+  }
+
+  @Test
   void resourceThatMovesToAnotherGroupStaysStarted() {
     finish(WEB, Verb.START, 0);
 

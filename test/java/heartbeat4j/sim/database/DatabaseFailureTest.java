@@ -99,6 +99,21 @@ class DatabaseFailureTest {
   }
 
   @Test
+  void startThatTheRecordForbidsIsRefusedInsteadOfFailed() {
+    List<ReplicationRequest.Result> results = new ArrayList<>();
+    server(bob).blockPortUntil(world.now() + 60 * SECOND);
+    runUntil(() -> database.record().replica().isEmpty());
+
+    database
+        .member(bob.name())
+        .orElseThrow()
+        .submit(new ReplicationRequest.Start(), 5 * SECOND, it -> results.add(it.result()));
+    run(2);
+
+    assertEquals(List.of(ReplicationRequest.Result.NOT_RUNNING), results);
+  }
+
+  @Test
   void successfulRewindNeverRequestsACopy() {
     server(bob).blockPortUntil(world.now() + 2 * SECOND);
     server(alice).commit(100);

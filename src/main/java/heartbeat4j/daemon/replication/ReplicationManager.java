@@ -38,8 +38,6 @@ public final class ReplicationManager implements AutoCloseable {
   public static final Body.Custom MESSAGE = new Body.Custom(ReplicationCodec.TYPE);
 
   /** The exit codes of a status call, as in LSB. */
-  private static final int STATUS_STOPPED = 3;
-
   private static final int STATUS_UNKNOWN = 4;
 
   /** A code that the core does not take for "stopped". */
@@ -243,7 +241,8 @@ public final class ReplicationManager implements AutoCloseable {
     boolean status = verb == Verb.STATUS;
     return switch (reply.result()) {
       case SUCCEEDED -> new ScriptResult(0, false, status ? "running" : "", "");
-      case NOT_RUNNING -> new ScriptResult(STATUS_STOPPED, false, "stopped", reply.text());
+      case NOT_RUNNING ->
+          new ScriptResult(ScriptResult.NOT_RUNNING, false, "stopped", reply.text());
       case UNKNOWN -> new ScriptResult(STATUS_UNKNOWN, false, "unknown", reply.text());
       case FAILED -> new ScriptResult(status ? STATUS_FAILED : 1, false, "", reply.text());
     };

@@ -7,6 +7,7 @@ import heartbeat4j.protocol.replication.model.DatabaseState;
 import heartbeat4j.protocol.replication.model.DatabaseState.Data;
 import heartbeat4j.protocol.replication.model.DriverOperation;
 import heartbeat4j.protocol.replication.model.ReplicationRecord;
+import heartbeat4j.protocol.replication.model.ReplicationRequest;
 import heartbeat4j.protocol.replication.model.Requirement;
 import heartbeat4j.protocol.replication.register.Proposal;
 import heartbeat4j.protocol.replication.register.RecordChange;
@@ -120,7 +121,8 @@ final class PrimaryStart implements RequestTask {
       return Optional.empty();
     }
     if (objection.isPresent()) {
-      return Ending.failed("this node may not become primary: " + objection.get());
+      String refusal = "this node may not become primary: " + objection.get();
+      return Optional.of(new Ending(ReplicationRequest.Result.NOT_RUNNING, refusal));
     }
     boolean verified = observed.showsPositionFor(context.self(), record.orElseThrow());
     return isReplica

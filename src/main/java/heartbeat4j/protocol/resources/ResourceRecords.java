@@ -195,10 +195,11 @@ final class ResourceRecords {
             .toList();
   }
 
+  /** A node can win an election just before it learns that it lacks commits; that is no defect. */
   void recordStartOutcome(Resource resource, ScriptResult result) {
     if (result.succeeded()) {
       clearStartFailure(resource);
-    } else {
+    } else if (!resource.isDatabase() || result.exitCode() != ScriptResult.NOT_RUNNING) {
       failedStarts.put(resource.key(), FailureCause.ofStart(result));
     }
   }

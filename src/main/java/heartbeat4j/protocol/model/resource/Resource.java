@@ -58,11 +58,16 @@ public record Resource(String text, String script, List<String> arguments, Resou
         : key.what();
   }
 
+  /** Whether it is a replicated database. */
+  public boolean isDatabase() {
+    return text.startsWith("primary::postgresql::");
+  }
+
   /**
    * Whether it is a replicated database, and the name is one part or both of postgresql::15/main.
    */
   public boolean isDatabaseCalled(String name) {
-    return text.startsWith("primary::postgresql::") && (text + "::").contains("::" + name + "::");
+    return isDatabase() && (text + "::").contains("::" + name + "::");
   }
 
   /** Spells the replicated databases in a text for people as {@code ha replica init} does. */

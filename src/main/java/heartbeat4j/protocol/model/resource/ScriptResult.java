@@ -30,6 +30,9 @@ public record ScriptResult(
     List<String> errorOutput,
     Optional<Duration> raisedLimit,
     Optional<FailureCause> cause) {
+  /** As in LSB. A start of a replicated database ends with it if the record forbids that start. */
+  public static final int NOT_RUNNING = 3;
+
   /** The shell's exit code for a command that could not be executed. */
   public static final int NOT_EXECUTED = 126;
 

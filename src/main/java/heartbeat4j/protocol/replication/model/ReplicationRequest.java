@@ -54,7 +54,7 @@ public sealed interface ReplicationRequest {
   enum Result {
     /** For {@link Status}: a primary runs. */
     SUCCEEDED,
-    /** Only for {@link Status}: no primary runs. */
+    /** For {@link Status}: no primary runs. For {@link Start}: the record forbids one here. */
     NOT_RUNNING,
     /** Only for {@link Status}: the means of the inspection have failed. */
     UNKNOWN,
