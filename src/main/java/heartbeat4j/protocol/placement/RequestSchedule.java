@@ -5,9 +5,13 @@ import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.safety.voting.ClaimState;
 import heartbeat4j.protocol.safety.voting.Electorate;
+import java.time.Duration;
 
 /** Decides when this node may request votes for one bundle, so that better nodes go first. */
 public final class RequestSchedule {
+  /** How long a new group waits for the operator to reload the other node of a pair too. */
+  private static final Duration MANUAL_ROLLOUT_TIME = Duration.ofMinutes(1);
+
   private final ClaimState claim;
   private final Ranking ranking;
   private final Electorate electorate;
@@ -76,18 +80,25 @@ public final class RequestSchedule {
             ? ranking.countBetterEligibleNodes(now, claim)
             : ranking.countBetterNodesAtColdStart(now, claim);
     Moment turnAt = unownedSince.plus(Durations.multiply(electorate.voteTimeout(), nodesAhead));
-    boolean peerDiffers = nodesAhead > 0 && electorate.mayPeerHaveOtherGroups();
-    return (peerDiffers && isLeftStoppedByPeer()) ? Moment.NEVER : turnAt;
+    return nodesAhead > 0 && electorate.mayPeerHaveOtherGroups()
+        ? postponeForOtherHaresources(turnAt)
+        : turnAt;
   }
 
-  /**
-   * Whether the operator has removed the group on the better node of a pair, so that it is meant to
-   * stay stopped. That node may not know an empty resource set either, and could never take it
-   * back.
-   */
-  private boolean isLeftStoppedByPeer() {
-    NodeName peer = electorate.peers().iterator().next().name();
-    return claim.bundle().isEmpty() || (everHeldByPeer && electorate.lacksBundle(peer, claim));
+  /** This node's turn in a pair whose better node has another haresources. */
+  private Moment postponeForOtherHaresources(Moment turnAt) {
+    if (claim.bundle().isEmpty()) {
+      // The peer may not know an empty resource set, and could never take it back.
+      return Moment.NEVER;
+    }
+    if (!electorate.lacksBundle(electorate.peers().iterator().next().name(), claim)) {
+      return turnAt;
+    }
+    if (everHeldByPeer) {
+      // The operator has removed the group there, so it is meant to stay stopped.
+      return Moment.NEVER;
+    }
+    return everHeld ? turnAt : turnAt.plus(MANUAL_ROLLOUT_TIME);
   }
 
   /** While a change is rolled out, a peer is outdated for a moment, and lacks the new groups. */
