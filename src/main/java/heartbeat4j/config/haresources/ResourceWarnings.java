@@ -21,6 +21,7 @@ import heartbeat4j.protocol.model.resource.ResourceIdentity;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -184,7 +185,9 @@ final class ResourceWarnings {
   /** Runs the checks that need the whole file. */
   void runWholeFileChecks(List<Group> groups) {
     checkOverlappingGroups(groups);
-    groups.forEach(inner -> groups.forEach(outer -> checkNestedMounts(inner, outer)));
+    Map<String, Group> groupsByMountPoint = new HashMap<>();
+    groups.forEach(group -> mountPoints(group).forEach(it -> groupsByMountPoint.put(it, group)));
+    groups.forEach(group -> checkNestedMounts(group, groupsByMountPoint));
     databases.checkOtherServices();
     OwnAddresses.check(draft, addresses.virtualIps());
     addresses.checkRoutes();
@@ -192,17 +195,23 @@ final class ResourceWarnings {
   }
 
   /** A file system cannot be unmounted without the mounts below it. */
-  private void checkNestedMounts(Group inner, Group outer) {
-    List<String> own = mountPoints(inner);
-    for (String top : mountPoints(outer)) {
-      if (!own.contains(top) && own.stream().anyMatch(it -> it.startsWith(top + "/"))) {
-        places
-            .get(inner.name().text())
-            .warn(
-                "the stop of the group %s also unmounts this group's file system below %s;"
-                    + " put both on one line, or mount it elsewhere",
-                ConfigText.quoted(outer.name().text()), ConfigText.quoted(top));
+  private void checkNestedMounts(Group inner, Map<String, Group> groupsByMountPoint) {
+    Set<String> own = new LinkedHashSet<>(mountPoints(inner));
+    Set<String> above = new LinkedHashSet<>();
+    for (String path : own) {
+      for (int end = path.lastIndexOf('/'); end > 0; end = path.lastIndexOf('/', end - 1)) {
+        above.add(path.substring(0, end));
       }
+    }
+    above.removeAll(own);
+    above.retainAll(groupsByMountPoint.keySet());
+    for (String top : above) {
+      places
+          .get(inner.name().text())
+          .warn(
+              "the stop of the group %s also unmounts this group's file system below %s;"
+                  + " put both on one line, or mount it elsewhere",
+              ConfigText.quoted(groupsByMountPoint.get(top).name().text()), ConfigText.quoted(top));
     }
   }
 
