@@ -50,6 +50,7 @@ class ResourceScriptsTest {
     assumeAvailable(hasCommand("shellcheck"), "shellcheck");
     List<String> command = new ArrayList<>(List.of("shellcheck", "-x", "-s", "sh"));
     command.add("resources.d/" + AddressScripts.FUNCTIONS);
+    command.add("resources.d/hto-mapfuncs");
     command.addAll(scripts().map(Path::toString).toList());
     command.add("test/lab/lsb-test.sh");
     command.add("src/main/scripts/systemd-resource");
@@ -78,7 +79,10 @@ class ResourceScriptsTest {
   private static Stream<Path> scripts() throws IOException {
     try (Stream<Path> files = Files.list(ScriptCall.RESOURCES)) {
       List<Path> scripts =
-          files.filter(f -> !f.toString().matches(".*\\.(conf|sh)")).sorted().toList();
+          files
+              .filter(f -> !f.toString().matches(".*(\\.conf|\\.sh|/hto-mapfuncs)"))
+              .sorted()
+              .toList();
       assertEquals(10, scripts.size());
       return scripts.stream();
     }
