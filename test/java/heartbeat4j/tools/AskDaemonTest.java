@@ -52,8 +52,8 @@ class AskDaemonTest extends LauncherLayout {
         "ha status, 1, invalid status, status",
         "ha status -v web, 1, invalid status, status",
         "ha status --nagios, 3, HEARTBEAT UNKNOWN - invalid status, status",
-        "ha move web bob --until 8h, 0, ``, move web bob 28800",
-        "ha move --reason=disk web bob, 0, ``, move web bob 0 disk",
+        "ha move web bob --until 8h, 0, ``, move web bob 28800; status",
+        "ha move --reason=disk web bob, 0, ``, move web bob 0 disk; status",
         "ha move web bob --until soon, 2, invalid duration,",
         "ha clear web, 0, under way, clear web",
         "ha fence bob, 2, kills all its services,",
@@ -74,7 +74,7 @@ class AskDaemonTest extends LauncherLayout {
       assertTrue(outcome.output().contains(text), outcome.output());
       assertFalse(outcome.output().contains("java\n"), outcome.output());
       assertEquals(
-          expectedRequest == null ? List.of() : List.of(expectedRequest),
+          expectedRequest == null ? List.of() : List.of(expectedRequest.split("; ")),
           daemon.requests.stream().map(ControlRequest::toLine).toList());
     }
   }
