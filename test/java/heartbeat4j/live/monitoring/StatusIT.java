@@ -107,7 +107,8 @@ class StatusIT {
 
   private static void assertRow(String screen, String group, String state, String node) {
     String row =
-        "%s +%s +%s +\\d+ (s|min) +IPaddr Svc::p".formatted(Pattern.quote(group), state, node);
+        "%s +%s +%s +\\d+ (s|min) +198.51.100.100 Svc::p"
+            .formatted(Pattern.quote(group), state, node);
     assertTrue(screen.lines().anyMatch(line -> line.matches(row)), screen);
   }
 
