@@ -19,8 +19,11 @@ final class LoadConnection implements AutoCloseable {
   private static final int PROTOCOL_VERSION = 3 << 16;
   private static final int CONNECT_MILLIS_MAX = 25;
 
-  /** After each silence of this length, a new TCP connection tests whether the host is there. */
-  private static final int SILENCE_MILLIS_MAX = 500;
+  /**
+   * After each silence of this length, a new TCP connection tests whether the host is there. It
+   * must be shorter than any takeover, or the new owner of the address would answer that test.
+   */
+  private static final int SILENCE_MILLIS_MAX = 200;
 
   private final InetSocketAddress server;
   private final Socket socket;
