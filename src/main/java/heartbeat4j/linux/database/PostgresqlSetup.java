@@ -197,7 +197,7 @@ public final class PostgresqlSetup {
    * running server reloads its configuration, but is not restarted.
    *
    * @param addresses the IP addresses of all data nodes, this one included
-   * @param timeout after which a silent replication connection is closed; twice deadtime
+   * @param timeout after which a silent replication connection is closed
    */
   public void prepareHost(List<String> addresses, Duration timeout, String password)
       throws IOException {

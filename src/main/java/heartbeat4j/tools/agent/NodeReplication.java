@@ -11,7 +11,15 @@ import java.util.Optional;
  */
 public interface NodeReplication {
   /** What the node's files on disk define. */
-  record Layout(List<Line> lines, boolean needsMajority, long deadtimeMillis) {}
+  record Layout(List<Line> lines, boolean needsMajority, long deadtimeMillis) {
+    /** The timeout also applies to backups and subscribers, which a short one would abort. */
+    private static final long CONNECTION_TIMEOUT_MILLIS_MIN = 6_000;
+
+    /** After this time, PostgreSQL closes a silent replication connection. */
+    public long connectionTimeoutMillis() {
+      return Math.max(2 * deadtimeMillis, CONNECTION_TIMEOUT_MILLIS_MIN);
+    }
+  }
 
   /**
    * A line of haresources.

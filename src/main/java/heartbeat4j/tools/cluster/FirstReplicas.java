@@ -33,7 +33,7 @@ record FirstReplicas(
     if (!confirm()) {
       return;
     }
-    steps.prepareHosts(group.layout().deadtimeMillis());
+    steps.prepareHosts(group.layout().connectionTimeoutMillis());
     ClusterNode local = coordinator.local();
     local.postgresql.preparePrimary(resource());
     coordinator.print(local.name + ": created the replication role");
@@ -84,7 +84,7 @@ record FirstReplicas(
     if (!confirm()) {
       return;
     }
-    steps.prepareHosts(group.layout().deadtimeMillis());
+    steps.prepareHosts(group.layout().connectionTimeoutMillis());
     local.postgresql.preparePrimary(resource());
     createRecordByDaemons(local);
     coordinator.print(local.name + ": stored the record");

@@ -23,7 +23,7 @@ record ReplicaAddition(
       return;
     }
     coordinator.confirm();
-    steps.prepareHosts(group.layout().deadtimeMillis());
+    steps.prepareHosts(group.layout().connectionTimeoutMillis());
     steps.copyByDaemons();
     new Convergence(coordinator, nodes).awaitReplicationOf(resource);
   }

@@ -155,7 +155,7 @@ final class ReplicaApply {
         group.line().owners().stream()
             .map(it -> nodes.get(coordinator.connect(it)).address().orElseThrow())
             .toList();
-    return new Managed(addresses, 2 * group.layout().deadtimeMillis(), restart);
+    return new Managed(addresses, group.layout().connectionTimeoutMillis(), restart);
   }
 
   private void install(ClusterNode node) {

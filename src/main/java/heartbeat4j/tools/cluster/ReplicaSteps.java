@@ -109,7 +109,7 @@ record ReplicaSteps(
   }
 
   /** The primary comes first, so that a repeated command finds the password there. */
-  void prepareHosts(long deadtimeMillis) {
+  void prepareHosts(long timeoutMillis) {
     String database = primary.database().resource();
     String password =
         primary.node().postgresql.readPassword(database).orElseGet(PostgresqlSetup::newPassword);
@@ -122,7 +122,7 @@ record ReplicaSteps(
           .filter(_ -> targets.contains(node))
           .map(it -> Map.of(PostgresqlSetup.LOG_PARENT_FILE, NodeFile.of(it + "\n", "rw-r--r--")))
           .ifPresent(it -> node.node().postgresql.writeSettings(database, it));
-      node.node().postgresql.prepareHost(database, addresses, 2 * deadtimeMillis, password);
+      node.node().postgresql.prepareHost(database, addresses, timeoutMillis, password);
       coordinator.print(node.name() + ": prepared PostgreSQL");
     }
   }
