@@ -154,6 +154,33 @@ class FormerPrimaryIT extends ServerPair {
   }
 
   @Test
+  void archiverOfASwitchoverFinishesBeforeTheServerFollows() throws IOException {
+    Path archive = createArchive();
+    alice.configure(
+        "archive_mode = on\narchive_command = 'until [ -e %1$s/go ]; do sleep 0.1; done; cp %%p %1$s/%%f'\n"
+            .formatted(archive));
+    Path go = Files.createFile(archive.resolve("go"));
+    alice.done(new DriverOperation.Stop());
+    alice.done(new DriverOperation.Start());
+    alice.await(Activity.READY);
+    bob.copyAndFollow(alice);
+    Files.delete(go);
+    alice.sql("INSERT INTO rows VALUES (1)");
+    String last = alice.sql("SELECT pg_walfile_name(pg_current_wal_lsn())");
+
+    alice.driver.announceStop(/* switchover= */ true);
+    alice.done(new DriverOperation.Stop());
+
+    assertEquals(Activity.STOPPED, alice.inspect().activity());
+    assertEquals(alice.inspect().logEnd(), bob.inspect().logEnd());
+    bob.promote();
+    Files.createFile(go);
+    alice.follow(bob);
+    assertEquals(
+        -1, Files.mismatch(archive.resolve(last), bob.cluster().walDirectory().resolve(last)));
+  }
+
+  @Test
   void progressOfARecoveryIsTheWorkOfItsProcess() throws IOException {
     bob.copyAndFollow(alice);
     bob.sql("SELECT pg_wal_replay_pause()");

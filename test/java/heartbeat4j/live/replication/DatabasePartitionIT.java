@@ -99,9 +99,36 @@ class DatabasePartitionIT extends SharedDatabaseLab {
         });
   }
 
+  /** Without a timeout, the shutdown would last until the daemon makes it an immediate one. */
+  @ParameterizedTest
+  @ValueSource(strings = {"in", "out"})
+  @Order(4)
+  void cutOffPrimaryStopsWithoutWaitingForItsReplica(String direction) {
+    LabHost former = primary();
+    List<LabHost> others = List.of(replica(), third());
+    localSql(former, "alter system set wal_sender_timeout = '1h'");
+    localSql(former, "select pg_reload_conf()");
+    int logStart = former.log(SERVER_LOG).length();
+
+    printOutage(
+        "partition",
+        () -> {
+          others.forEach(other -> former.partitionFrom(other, direction));
+          cluster.await(
+              "the server has stopped",
+              () -> former.log(SERVER_LOG).indexOf("system is shut down", logStart) >= 0);
+        });
+
+    assertEquals(-1, former.log(SERVER_LOG).indexOf("immediate shutdown", logStart));
+    others.forEach(former::reconnectTo);
+    assertRecovers();
+    localSql(former, "alter system reset wal_sender_timeout");
+    localSql(former, "select pg_reload_conf()");
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"replica", "primary", "witness"})
-  @Order(4)
+  @Order(5)
   void recordChangesWithoutAMemberWhoseStateDirectoryHangsOrIsFull(String role) {
     LabHost host = hostOf(role);
     try (LoopDisk disk = new LoopDisk(host, STATE_DIRECTORY, "4M")) {

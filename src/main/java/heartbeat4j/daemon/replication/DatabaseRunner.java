@@ -132,6 +132,10 @@ final class DatabaseRunner {
     }
   }
 
+  void announceStop(boolean switchover) {
+    driver.announceStop(switchover);
+  }
+
   void setSuspended(boolean suspended) {
     if (suspended != settings.suspended()) {
       configure(database, settings.members(), suspended);

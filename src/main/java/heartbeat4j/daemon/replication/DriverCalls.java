@@ -90,6 +90,10 @@ final class DriverCalls {
     driver.keepLog(more);
   }
 
+  void announceStop(boolean switchover) {
+    driver.announceStop(switchover);
+  }
+
   private static String describeInternalError(Throwable error) {
     return "the database driver has failed with " + error;
   }
