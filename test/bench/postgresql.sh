@@ -11,7 +11,7 @@
 # Clusters    Each has a primary, a synchronous replica and a third host, which is the witness or
 #             only an etcd member. heartbeat4j runs with the files of ha init and ha replica init.
 #             Its variants have keepalive 60ms and deadtime 500ms (fast), an archive_command that
-#             takes 0.5 s (archive), or 100 databases with 10 GB in all (large).
+#             takes 0.5 s (archive), or the fast timing and 100 databases with 10 GB in all (large).
 #             Patroni has synchronous_mode, etcd on all three hosts, and the PostgreSQL settings of
 #             ha replica init. Its defaults are ttl 30, loop_wait 10 and retry_timeout 10; the
 #             fastest timing that its current releases allow is 20, 1 and 3.

@@ -51,7 +51,7 @@ final class Heartbeat4jDatabase implements ManagedDatabase {
     }
     startWithoutDatabase(hosts);
     addDatabase(hosts);
-    if (variant == Variant.FAST) {
+    if (variant == Variant.FAST || variant == Variant.LARGE) {
       DatabaseLab.sh(hosts.alice, FAST_TIMING);
     }
   }

@@ -30,7 +30,7 @@ final class PostgresqlBench {
     HEARTBEAT4J("heartbeat4j"),
     HEARTBEAT4J_FAST("heartbeat4j, fast"),
     HEARTBEAT4J_ARCHIVE("heartbeat4j, slow archive"),
-    HEARTBEAT4J_LARGE("heartbeat4j, 10 GB"),
+    HEARTBEAT4J_LARGE("heartbeat4j, fast, 10 GB"),
     PATRONI_DEFAULTS("Patroni, defaults"),
     PATRONI_FASTEST("Patroni, fastest");
 
