@@ -5,7 +5,7 @@
 #
 #   usage: director.sh              everything: about six minutes, as root
 #          director.sh scale        only loads the many services
-#          director.sh throughput   only requests per second: about 90 seconds
+#          director.sh throughput   only requests per second: about two minutes
 #
 # ROUND_SECONDS (default 3) is the length of each throughput round.
 #

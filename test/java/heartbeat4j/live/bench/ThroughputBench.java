@@ -19,7 +19,7 @@ import java.util.Optional;
  */
 final class ThroughputBench {
   /** Odd, so that the median is a measured value. */
-  private static final int ROUNDS = 5;
+  private static final int ROUNDS = 7;
 
   private static final int ROUND_SECONDS =
       Optional.ofNullable(System.getenv("ROUND_SECONDS")).map(Integer::valueOf).orElse(3);
