@@ -157,7 +157,10 @@ class FormerPrimaryIT extends ServerPair {
   void archiverOfASwitchoverFinishesBeforeTheServerFollows() throws IOException {
     Path archive = createArchive();
     alice.configure(
-        "archive_mode = on\narchive_command = 'until [ -e %1$s/go ]; do sleep 0.1; done; cp %%p %1$s/%%f'\n"
+        """
+        archive_mode = on
+        archive_command = 'until [ -e %1$s/go ]; do sleep 0.1; done; cp %%p %1$s/%%f'
+        """
             .formatted(archive));
     Path go = Files.createFile(archive.resolve("go"));
     alice.done(new DriverOperation.Stop());

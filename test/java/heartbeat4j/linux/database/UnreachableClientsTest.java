@@ -37,7 +37,7 @@ class UnreachableClientsTest {
   }
 
   private static String connection(int local, int remote, int retransmissions, int probes) {
-    return "   7: 056433C6:%04X 066433C6:%04X 01 00000078:00000000 01:0000002A %08X   101 %8d 4711 2"
+    return "   7: 056433C6:%04X 066433C6:%04X 01 00000078:00000000 01:0000002A %08X   101 %8d 47 2"
         .formatted(local, remote, retransmissions, probes);
   }
 }

@@ -75,7 +75,7 @@ final class ClusterProcesses {
     }
 
     /** Empty if the process has ended. */
-    private static String read(long pid, String file) throws IOException {
+    static String read(long pid, String file) throws IOException {
       Path directory = Path.of("/proc/" + pid);
       try {
         return Files.readString(directory.resolve(file), ISO_8859_1);

@@ -1,11 +1,7 @@
 package heartbeat4j.linux.database;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
 import heartbeat4j.linux.Libc;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -41,11 +37,11 @@ final class UnreachableClients {
   private static List<String> readConnections(Postmaster postmaster) {
     List<String> lines = new ArrayList<>();
     for (String table : List.of("tcp", "tcp6")) {
-      Path file = Path.of("/proc/" + postmaster.process().pid(), "net", table);
       try {
-        Files.readAllLines(file, ISO_8859_1).stream().skip(1).forEach(lines::add);
+        String text = ClusterProcesses.Entry.read(postmaster.process().pid(), "net/" + table);
+        text.lines().skip(1).forEach(lines::add);
       } catch (IOException _) {
-        // The server has exited, or the kernel lacks IPv6.
+        // The server is exiting, or the kernel lacks IPv6.
       }
     }
     return lines;
