@@ -17,7 +17,6 @@ final class FakeDriver implements DatabaseDriver {
   final List<DriverOperation> operations = new CopyOnWriteArrayList<>();
   volatile boolean running;
   volatile boolean closed;
-  volatile boolean switchover;
   volatile Runnable beforeInspection = () -> {};
   volatile Runnable beforeOperation = () -> {};
   private volatile Requirement requirement = Requirement.NOBODY;
@@ -54,11 +53,6 @@ final class FakeDriver implements DatabaseDriver {
 
   @Override
   public void keepLog(boolean more) {}
-
-  @Override
-  public void announceStop(boolean switchover) {
-    this.switchover = switchover;
-  }
 
   @Override
   public void close() {

@@ -204,25 +204,6 @@ class ReplicationManagerTest {
   }
 
   @Test
-  void stopIsNoSwitchoverInADisabledGroupOrBehindADisk() throws Exception {
-    addDatabase();
-    assertTrue(stopsAsSwitchover());
-
-    host.managed = false;
-    assertFalse(stopsAsSwitchover());
-
-    host.managed = true;
-    manager.applyConfiguration(configuration("Filesystem::/dev/sdb1::/archive::ext4 " + DATABASE));
-    assertFalse(stopsAsSwitchover());
-  }
-
-  private boolean stopsAsSwitchover() throws InterruptedException {
-    manager.observe(host);
-    assertTrue(run(Verb.STOP).succeeded());
-    return host.driver.switchover;
-  }
-
-  @Test
   void startWithoutMajorityEndsAtItsLimit() throws Exception {
     bobAnswers = false;
     addDatabase();

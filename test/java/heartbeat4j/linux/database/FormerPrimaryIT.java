@@ -153,34 +153,21 @@ class FormerPrimaryIT extends ServerPair {
     }
   }
 
+  /** A server that still listens would leave clients without an answer when its address moves. */
   @Test
-  void archiverOfASwitchoverFinishesBeforeTheServerFollows() throws IOException {
-    Path archive = createArchive();
-    alice.configure(
-        """
-        archive_mode = on
-        archive_command = 'until [ -e %1$s/go ]; do sleep 0.1; done; cp %%p %1$s/%%f'
-        """
-            .formatted(archive));
-    Path go = Files.createFile(archive.resolve("go"));
+  void stopGivesASlowArchiverItsTimeSoThatTheServerExits() throws IOException {
+    alice.configure("archive_mode = on\narchive_command = 'sleep 0.5'\n");
     alice.done(new DriverOperation.Stop());
     alice.done(new DriverOperation.Start());
     alice.await(Activity.READY);
-    bob.copyAndFollow(alice);
-    Files.delete(go);
     alice.sql("INSERT INTO rows VALUES (1)");
-    String last = alice.sql("SELECT pg_walfile_name(pg_current_wal_lsn())");
+    ClusterProcesses.Entry postmaster = Postmaster.find(alice.cluster()).orElseThrow().process();
+    long begin = System.nanoTime();
 
-    alice.driver.announceStop(/* switchover= */ true);
     alice.done(new DriverOperation.Stop());
 
-    assertEquals(Activity.STOPPED, alice.inspect().activity());
-    assertEquals(alice.inspect().logEnd(), bob.inspect().logEnd());
-    bob.promote();
-    Files.createFile(go);
-    alice.follow(bob);
-    assertEquals(
-        -1, Files.mismatch(archive.resolve(last), bob.cluster().walDirectory().resolve(last)));
+    boolean limitReached = System.nanoTime() - begin >= ServerControl.ARCHIVER_WAIT_MAX.toNanos();
+    assertTrue(limitReached || !postmaster.isAlive(), "the stop has not waited for the archiver");
   }
 
   @Test

@@ -132,10 +132,6 @@ final class DatabaseRunner {
     }
   }
 
-  void announceStop(boolean switchover) {
-    driver.announceStop(switchover);
-  }
-
   void setSuspended(boolean suspended) {
     if (suspended != settings.suspended()) {
       configure(database, settings.members(), suspended);

@@ -90,10 +90,6 @@ final class DriverCalls {
     driver.keepLog(more);
   }
 
-  void announceStop(boolean switchover) {
-    driver.announceStop(switchover);
-  }
-
   private static String describeInternalError(Throwable error) {
     return "the database driver has failed with " + error;
   }

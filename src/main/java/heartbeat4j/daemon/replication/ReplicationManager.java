@@ -195,9 +195,6 @@ public final class ReplicationManager implements AutoCloseable {
       startRunner(unlistedDatabase(job, database));
     }
     DatabaseRunner runner = runners.get(database.name());
-    if (job.verb() == Verb.STOP) {
-      runner.announceStop(isSwitchover(job, runner));
-    }
     Consumer<ScriptResult> finish =
         result -> {
           aborts.remove(job.job());
@@ -217,20 +214,6 @@ public final class ReplicationManager implements AutoCloseable {
             finish.accept(new ScriptResult(1, true, "", "aborted"));
           }
         });
-  }
-
-  /**
-   * After any other stop, the operator or the host expects that the server has exited. A resource
-   * that stops later, unless it is an address, may be the disk of the archive.
-   */
-  private boolean isSwitchover(Action.RunScript job, DatabaseRunner runner) {
-    return !runner.settings().suspended()
-        && !isOwned.test(job.group())
-        && configuration.groups().stream()
-            .filter(group -> group.name().equals(job.group()))
-            .flatMap(group -> group.resources().stream())
-            .takeWhile(it -> !it.isSameAs(job.resource()))
-            .allMatch(it -> it.isVirtualIp() || it.isDatabase());
   }
 
   /** Only a former daemon's marker names it. These options never give up a replica or any data. */

@@ -42,13 +42,6 @@ public interface DatabaseDriver extends AutoCloseable {
   /** Does not block. The following inspections apply it in the background. */
   void keepLog(boolean more);
 
-  /**
-   * Describes the next stop, and does not block.
-   *
-   * @param switchover another node waits for it, and the server's archiver may run on afterwards
-   */
-  void announceStop(boolean switchover);
-
   /** Ends the driver's own processes and sessions; the server keeps running. */
   @Override
   void close();

@@ -17,7 +17,6 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 
 /** Operates a PostgreSQL cluster in Debian's layout. */
@@ -35,9 +34,6 @@ final class PostgresqlDriver implements DatabaseDriver {
 
   /** The server that has last been asked to promote itself. Guarded by {@link #order}. */
   private Optional<ClusterProcesses.Entry> promoted = Optional.empty();
-
-  /** Set before the stop of a primary, which clears it. */
-  private final AtomicBoolean switchover = new AtomicBoolean();
 
   /** Runs all operations except checkpoints in the order of their calls. */
   private final ReentrantLock order = new ReentrantLock(true);
@@ -74,11 +70,6 @@ final class PostgresqlDriver implements DatabaseDriver {
   @Override
   public void keepLog(boolean more) {
     updater.setRaised(more);
-  }
-
-  @Override
-  public void announceStop(boolean switchover) {
-    this.switchover.set(switchover);
   }
 
   @Override
@@ -126,7 +117,7 @@ final class PostgresqlDriver implements DatabaseDriver {
       case DriverOperation.Stop _ -> {
         // Before the shutdown, this delays no client.
         new DataIdentity(cluster).renew(/* tokenDeleted= */ false);
-        control.stop(cluster, switchover.getAndSet(false));
+        control.stop(cluster);
       }
       case DriverOperation.Promote _ -> promote(cluster);
       case DriverOperation.Checkpoint _ -> control.checkpoint(cluster, CHECKPOINT_MAX);

@@ -39,11 +39,12 @@ final class ServerControl {
   /** A shutdown that lasts this long may be waiting for {@link UnreachableClients}. */
   private static final Duration CLIENT_CHECK_INTERVAL = Duration.ofMillis(200);
 
-  /** A server whose shutdown is complete, except for its archiver, then counts as stopped. */
-  private static final Duration ARCHIVER_WAIT_MAX = Duration.ofSeconds(2);
-
-  /** Enough for the exit of a server whose archiver has nothing to do. */
-  private static final Duration ARCHIVER_WAIT_MIN = Duration.ofMillis(20);
+  /**
+   * A server whose shutdown is complete, except for its archiver, then counts as stopped. It still
+   * listens, and a client that is logging in when the virtual IP is removed never gets an answer.
+   * This time must therefore suffice for a healthy archiver.
+   */
+  static final Duration ARCHIVER_WAIT_MAX = Duration.ofSeconds(2);
 
   /** That archiver is ended after this time, if the data is needed. */
   private static final Duration ARCHIVER_GRACE = Duration.ofSeconds(15);
@@ -60,9 +61,6 @@ final class ServerControl {
 
   /** The last server that has completed the checkpoint of its shutdown, and when that was seen. */
   private volatile Optional<ShutDown> shutDown = Optional.empty();
-
-  /** Each stop chooses it, and a start restores it. */
-  private volatile Duration archiverWait = ARCHIVER_WAIT_MAX;
 
   private record ShutDown(ClusterProcesses.Entry process, long nanos) {
     Duration age() {
@@ -93,7 +91,7 @@ final class ServerControl {
             .filter(it -> it.process.equals(postmaster.process()))
             .orElseGet(() -> new ShutDown(postmaster.process(), System.nanoTime()));
     shutDown = Optional.of(known);
-    return known.age().compareTo(archiverWait) >= 0
+    return known.age().compareTo(ARCHIVER_WAIT_MAX) >= 0
         && ClusterProcesses.childrenOf(postmaster, ClusterProcesses.SENDER).isEmpty();
   }
 
@@ -122,7 +120,6 @@ final class ServerControl {
       throw new IOException(ServerPackage.describeChange(cluster.instance()));
     }
     removeLeftovers(cluster);
-    archiverWait = ARCHIVER_WAIT_MAX;
     try {
       new DerivedFiles(cluster).update();
     } catch (IOException _) {
@@ -283,17 +280,8 @@ final class ServerControl {
   }
 
   void stop(PostgresqlCluster cluster) throws IOException {
-    stop(cluster, /* switchover= */ false);
-  }
-
-  /** In a switchover, the new primary need not wait until the last segment has been archived. */
-  void stop(PostgresqlCluster cluster, boolean switchover) throws IOException {
     Optional<Postmaster> postmaster = find(cluster);
     if (postmaster.isPresent()) {
-      boolean archives =
-          cluster.config().value("archive_mode").isPresent()
-              && !cluster.config().isOff("archive_mode");
-      archiverWait = switchover && archives ? ARCHIVER_WAIT_MIN : ARCHIVER_WAIT_MAX;
       shutDown(cluster, postmaster.get());
       if (postmaster.get().process().isAlive()) {
         // Its archiver may continue until the data is needed again.
