@@ -33,6 +33,8 @@ dir=$(realpath -m "${VM_DIR:-${self%/*/*/*}/target/vm}")
 namespace=heartbeat-vm-$(cksum <<<"$dir" | cut -d' ' -f1)
 # Without address randomisation, the emulator reuses translated code between processes.
 kernel_line='root=/dev/vda console=ttyS0 loglevel=4 net.ifnames=0 norandmaps nokaslr mitigations=off tsc=reliable'
+# The kernel panics if the emulator stalls while it tests the timer interrupt.
+kernel_line+=' no_timer_check'
 # The bridge of each guest's eth0, eth1 and so on.
 switches=(eth0 eth1 eth2 trunk trunk)
 # The guests reach no mirror, so the image has every package that a test installs.

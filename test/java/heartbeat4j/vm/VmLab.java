@@ -174,11 +174,22 @@ final class VmLab {
   }
 
   private static String diagnostics() {
-    String script =
-        "systemctl --failed; journalctl -n 120 -t heartbeat -t dopd -t kernel -t systemd";
     return poweredGuests().stream()
-        .map(host -> "--- " + host + "\n" + attempt(host, script).text())
+        .map(host -> "--- " + host + "\n" + diagnostics(host))
         .collect(Collectors.joining("\n"));
+  }
+
+  /** A guest that has failed to boot shows the cause only on its console. */
+  private static String diagnostics(String host) {
+    Shell.Output journal =
+        attempt(
+            host,
+            "systemctl --failed; journalctl -n 120 -t heartbeat -t dopd -t kernel -t systemd");
+    if (journal.exit() == 0) {
+      return journal.text();
+    }
+    String console = DIRECTORY.resolve(host + ".console").toString();
+    return journal.text() + execute(List.of("tail", "-n", "60", console)).text();
   }
 
   static void log(String progress) {
