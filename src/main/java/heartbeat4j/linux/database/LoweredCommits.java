@@ -16,8 +16,8 @@ final class LoweredCommits {
 
   /**
    * Each row has a value with its scope, and the statement that removes it. The server's value
-   * comes from the files if a role or database overrides it for this session. A replica leaves the
-   * catalog to its primary. The SET clause of a function ends before the commit.
+   * comes from the files if a role or database overrides it for the connection. A replica leaves
+   * the catalog to its primary. The SET clause of a function ends before the commit.
    */
   static final String QUERY =
       """

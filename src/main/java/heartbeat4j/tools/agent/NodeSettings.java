@@ -28,7 +28,7 @@ public interface NodeSettings {
   /** Replaces these files, and derives the managed ones again. */
   void installShared(String database, Map<String, NodeFile> files, Managed managed);
 
-  /** Puts back the files that this session has replaced. */
+  /** Puts back the files that this agent has replaced. */
   void restoreShared(String database, Managed managed);
 
   /** Returns why the cluster's own sessions are refused afterwards, if they are. */
