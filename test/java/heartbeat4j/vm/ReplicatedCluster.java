@@ -41,12 +41,16 @@ final class ReplicatedCluster {
           -c 'CREATE DATABASE ledger OWNER writer'
       """;
 
-  /** The default timing is too short for emulation, so the daemons start only after this edit. */
+  /**
+   * The default timing is too short for emulation, so the daemons start only after this edit. The
+   * group's monitor replaces that of {@code ha replica init}, which would restart a slow primary.
+   */
   private static final String CREATE_CLUSTER =
       """
-      ha init alice bob --witness dave --vip %s --output /etc/ha.d
+      ha init alice bob --witness dave --vip %1$s --output /etc/ha.d
       sed -i -e 's/^keepalive .*/keepalive 1/' -e 's/^deadtime .*/deadtime 30/' \\
-          -e 's/^initdead .*/initdead %d/' /etc/ha.d/ha.cf
+          -e 's/^initdead .*/initdead %2$d/' /etc/ha.d/ha.cf
+      echo 'monitor %1$s/24/eth0 interval=2s timeout=30s' >>/etc/ha.d/ha.cf
       ha apply --yes
       """
           .formatted(VIP, INITDEAD.toSeconds());
