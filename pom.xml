@@ -6,7 +6,7 @@
 
   <groupId>heartbeat4j</groupId>
   <artifactId>heartbeat4j</artifactId>
-  <version>4.5.0</version>
+  <version>5.0.0</version>
   <packaging>jar</packaging>
   <name>heartbeat4j</name>
   <description>High-availability cluster manager with virtual IP and service failover; drop-in successor of Linux-HA Heartbeat</description>

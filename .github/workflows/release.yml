@@ -1,4 +1,4 @@
-# Publishes the release of a tag such as v4.5.0; see CONTRIBUTING.md. Only the last job may write, and
+# Publishes the release of a tag such as v5.0.0; see CONTRIBUTING.md. Only the last job may write, and
 # it runs no code of the project or its libraries.
 name: Release
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 @LabTest
 class PackageMetadataIT {
   /** The version of the latest release's package. */
-  private static final String RELEASED = "4.4.0";
+  private static final String RELEASED = "4.5.0";
 
   @Test
   void versionIsNewerThanThatOfTheReleasesAndIsWhatTheProgramReports() throws IOException {
