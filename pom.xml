@@ -55,10 +55,11 @@
     <commons-lang3.version>3.22.0</commons-lang3.version>
     <commons-net.version>3.13.0</commons-net.version>
     <dnsjava.version>3.7.1</dnsjava.version>
-    <error-prone-annotations.version>2.53.0</error-prone-annotations.version>
+    <error-prone.version>2.54.0</error-prone.version>
     <gson.version>2.15.0</gson.version>
-    <httpcore.version>5.4.4</httpcore.version>
+    <httpcore.version>5.5.1</httpcore.version>
     <jedis.version>8.0.2</jedis.version>
+    <!-- Later versions restrict their use, and write a notice about that into the output of every test run. -->
     <jqwik.version>1.9.3</jqwik.version>
     <json-schema-validator.version>3.0.9</json-schema-validator.version>
     <junit.version>6.1.3</junit.version>
@@ -69,8 +70,7 @@
     <subethasmtp.version>7.2.2</subethasmtp.version>
     <deb.arch>${os.arch}</deb.arch>
     <deb.compression>xz</deb.compression>
-    <error-prone.version>2.42.0</error-prone.version>
-    <google-java-format.version>1.30.0</google-java-format.version>
+    <google-java-format.version>1.37.0</google-java-format.version>
     <!-- For runs of a few minutes: with less inlining, the optimising compiler is done much sooner. -->
     <!-- The simulator's objects die young, which suits the serial collector with a large young generation. -->
     <!-- Native calls are made by heartbeat4j.linux only; sun.nio.ch gives the socket's descriptor to SO_BINDTODEVICE. -->
@@ -105,7 +105,7 @@
       <dependency>
         <groupId>com.google.errorprone</groupId>
         <artifactId>error_prone_annotations</artifactId>
-        <version>${error-prone-annotations.version}</version>
+        <version>${error-prone.version}</version>
       </dependency>
     </dependencies>
   </dependencyManagement>
@@ -253,7 +253,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.6.2</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <goals>
@@ -262,32 +262,14 @@
             <configuration>
               <rules>
                 <requireMavenVersion>
-                  <version>[3.8,)</version>
-                  <message>heartbeat4j needs Maven 3.8 or newer, but this is Maven ${maven.version}. Install a newer one from your distribution or from https://maven.apache.org.</message>
+                  <version>[3.10,)</version>
+                  <message>heartbeat4j needs Maven 3.10 or newer, but this is Maven ${maven.version}. Install it from https://maven.apache.org/download.cgi.</message>
                 </requireMavenVersion>
-                <!-- This rule sees only Maven's own JVM; the toolchain below requires the JDK 25. -->
                 <requireJavaVersion>
-                  <version>[17,)</version>
-                  <message>heartbeat4j needs JDK 25 to compile and Java 17 or newer to run Maven, but Maven runs on Java ${java.version}. Install JDK 25 and set JAVA_HOME to it.</message>
+                  <version>[25,)</version>
+                  <message>heartbeat4j needs JDK 25 or newer, but Maven runs on Java ${java.version}. Install JDK 25 and set JAVA_HOME to it.</message>
                 </requireJavaVersion>
               </rules>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-toolchains-plugin</artifactId>
-        <version>3.2.0</version>
-        <executions>
-          <execution>
-            <goals>
-              <goal>select-jdk-toolchain</goal>
-            </goals>
-            <configuration>
-              <version>[25,)</version>
-              <!-- Otherwise "java" is the one on the PATH when JAVA_HOME has a 25 and that is older. -->
-              <useJdk>Never</useJdk>
             </configuration>
           </execution>
         </executions>
@@ -297,7 +279,7 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.9.1</version>
         <executions>
           <execution>
             <id>quick</id>
@@ -334,7 +316,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-assembly-plugin</artifactId>
-        <version>3.7.1</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <id>digests</id>
@@ -430,7 +412,7 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
-        <version>3.6.2</version>
+        <version>3.8.1</version>
         <dependencies>
           <dependency>
             <groupId>com.google.googlejavaformat</groupId>
@@ -444,7 +426,7 @@
           </dependency>
         </dependencies>
         <configuration>
-          <executable>java</executable>
+          <executable>${java.home}/bin/java</executable>
           <includePluginDependencies>true</includePluginDependencies>
           <includeProjectDependencies>false</includeProjectDependencies>
         </configuration>
@@ -579,12 +561,12 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-resources-plugin</artifactId>
-        <version>3.3.1</version>
+        <version>3.5.0</version>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
-        <version>3.14.1</version>
+        <version>3.16.0</version>
         <configuration>
           <fork>true</fork>
           <annotationProcessorPaths>
@@ -605,7 +587,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.7.0</version>
         <configuration>
           <argLine>@{coverage.agent} ${test.jvm.flags}</argLine>
           <groups>${unit.tags}</groups>
@@ -616,7 +598,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
-        <version>3.4.2</version>
+        <version>3.5.1</version>
         <configuration>
           <outputDirectory>${project.build.directory}/jar</outputDirectory>
           <archive>
@@ -631,7 +613,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.7.0</version>
         <configuration>
           <!-- This JVM mostly waits; the optimising compiler would only take CPU time from the daemons. -->
           <argLine>${test.jvm.flags} -XX:TieredStopAtLevel=1</argLine>
@@ -802,7 +784,7 @@
           <plugin>
             <groupId>org.jacoco</groupId>
             <artifactId>jacoco-maven-plugin</artifactId>
-            <version>0.8.14</version>
+            <version>0.8.16</version>
             <executions>
               <execution>
                 <id>agent</id>

@@ -66,6 +66,7 @@ set_class_path() {
         commons-codec-1.19.0.jar | commons-exec-1.5.0.jar | commons-io-2.20.0.jar) continue ;;
         commons-lang3-3.18.0.jar | error_prone_annotations-2.41.0.jar | gson-2.13.2.jar) continue ;;
         jedis-7.5.3.jar | slf4j-api-2.0.17.jar) continue ;;
+        error_prone_annotations-2.53.0.jar | httpcore5-5.4.4.jar) continue ;;
         esac
         class_path=$class_path:$jar
     done
