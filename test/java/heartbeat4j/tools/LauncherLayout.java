@@ -54,6 +54,9 @@ abstract class LauncherLayout {
     Files.writeString(lib.resolve("picocli-1.jar"), "");
     environment.put("HEARTBEAT_JVM_DIR", directory.resolve("jvm").toString());
     environment.put("JAVA_HOME", "");
+    // Hides the host's own java, which the launchers would prefer to the fake ones.
+    Path outdated = installJava("default", "17", "").resolve("bin");
+    environment.put("PATH", outdated + ":" + System.getenv("PATH"));
     environment.put("HA_RUN_DIR", Files.createDirectories(directory.resolve("run")).toString());
     environment.put("TMPDIR", Files.createDirectories(directory.resolve("tmp")).toString());
   }
