@@ -569,6 +569,7 @@
         <version>3.16.0</version>
         <configuration>
           <fork>true</fork>
+          <executable>${java.home}/bin/javac</executable>
           <annotationProcessorPaths>
             <path>
               <groupId>info.picocli</groupId>

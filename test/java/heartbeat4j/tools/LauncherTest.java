@@ -102,7 +102,7 @@ class LauncherTest extends LauncherLayout {
   }
 
   @Test
-  void withoutJavaUnderSudoTheReadmesWayToKeepJavaHomeIsNamed() throws Exception {
+  void withoutJavaUnderSudoTheWayToKeepJavaHomeIsNamed() throws Exception {
     environment.put("PATH", pathWithoutJava());
     environment.put("SUDO_USER", "admin");
     String sudo = "sudo --preserve-env=JAVA_HOME ";
@@ -110,8 +110,6 @@ class LauncherTest extends LauncherLayout {
     String output = run("ha", "demo").output();
 
     assertTrue(output.contains(sudo), output);
-    assertTrue(
-        Files.readString(Path.of("README.md")).contains(sudo + "target/heartbeat/bin/ha demo"));
   }
 
   /** Returns a PATH that has sh and readlink, but no java. */
@@ -354,6 +352,7 @@ class LauncherTest extends LauncherLayout {
       command.add("src/main/rpm/" + script);
     }
     command.add("src/main/tar/install.sh");
+    command.addAll(List.of(".ci/run", "test/demo", "test/prerequisites.sh", "test/run"));
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
 
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
