@@ -11,43 +11,24 @@ import static heartbeat4j.vm.VmLab.run;
 import static heartbeat4j.vm.VmLab.succeeds;
 
 import heartbeat4j.live.lab.ManualPage;
+import heartbeat4j.live.lab.PreviousRelease;
 import java.io.IOException;
 import java.nio.file.Path;
 
 /** Sets up and inspects the cluster of the manual's page "PostgreSQL on DRBD". */
 final class DatabaseCluster {
   private static final Path PAGE = Path.of("src/site/markdown/postgresql-on-drbd.md");
-  private static final Path RELEASE = Path.of("target/releases/8a47d4b.deb");
 
-  /** That release has no Filesystem script, systemd units, fence agents or dopd. */
+  /**
+   * The stub skips the AOT training, and the caches of this build, which do not fit the release.
+   */
   private static final String RELEASE_SETUP =
       """
-            apt purge heartbeat4j
-            mv /etc/ha.d/ha.cf ha.cf
-            # Its AOT training has no time limit, and takes many minutes under emulation.
-            mkdir -p stubs /etc/ha.d/conf/OCF/Filesystem
-            ln -sf /bin/true stubs/nice
-            PATH=$PWD/stubs:$PATH dpkg -i 8a47d4b.deb
-            grep -Ev 'dopd|group_name|monitor|fence|wait_for_all|watchdog|witness|100.1$' \\
-                ha.cf >/etc/ha.d/ha.cf
-            cd /etc/ha.d
-            echo 'fence_command /etc/ha.d/fence' >>ha.cf
-            echo 'alice drbddisk::r0 OCF::Filesystem::data 198.51.100.100/24/eth0 db' >haresources
-            printf '%s\\n' device=/dev/drbd0 directory=/var/lib/postgresql fstype=ext4 \\
-                >conf/OCF/Filesystem/data
-            cat >fence <<'END'
-            #!/bin/sh
-            case $1 in alice) bmc=198.51.100.60 ;; bob) bmc=198.51.100.61 ;; esac
-            exec fence_ipmilan -a $bmc -P -C 3 -l admin -p SECRET -o reboot
-            END
-            cat >resource.d/db <<'END'
-            #!/bin/sh
-            [ $1 = status ] || exec systemctl $1 postgresql@15-main
-            systemctl -q is-active postgresql@15-main || { echo stopped; exit 3; }
-            echo running
-            END
-            chmod +x fence resource.d/db
-            """;
+      mkdir -p stubs
+      ln -sf /bin/true stubs/nice
+      rm -f /usr/lib/heartbeat4j/lib/*.aot*
+      PATH=$PWD/stubs:$PATH dpkg -i %s
+      """;
 
   /** Converts the existing cluster, because ha init cannot reach the {@link Witness} with ssh. */
   private static final String SELF_FENCING_SETUP =
@@ -89,11 +70,11 @@ final class DatabaseCluster {
     onBoth(SELF_FENCING_SETUP.formatted(ManualPage.read(PAGE).blocks("text self-fencing")));
   }
 
-  /** Replaces the package and the configuration, keeps the data, leaves both daemons stopped. */
+  /** Downgrades the package, keeps the configuration and the data, and leaves no daemon running. */
   static void installRelease() {
     stop();
-    copyToBoth(RELEASE);
-    onBoth(RELEASE_SETUP);
+    copyToBoth(PreviousRelease.DEBIAN_PACKAGE);
+    onBoth(RELEASE_SETUP.formatted(PreviousRelease.DEBIAN_PACKAGE.getFileName()));
   }
 
   /** The standby first, so that the database does not move. */

@@ -16,6 +16,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.live.lab.PreviousRelease;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -206,6 +207,25 @@ class DatabaseIT {
 
   @Test
   @Order(7)
+  void rollingUpgradeFromTheLastReleaseLosesNoRow() {
+    damaged = true;
+    DatabaseCluster.installRelease();
+    DatabaseCluster.start();
+    awaitRedundancy();
+    assertLosesNoRow(
+        "Upgrade from " + PreviousRelease.VERSION + ", with two switchovers",
+        List.of(),
+        () -> {
+          upgradeInPlace(ALICE);
+          switchOver(ALICE);
+          upgradeInPlace(BOB);
+          switchOver(BOB);
+        });
+  }
+
+  /** The last test, because it leaves a configuration that needs the witness. */
+  @Test
+  @Order(8)
   void watchdogResetsAnOwnerWithAHungDaemon(@TempDir Path directory) throws IOException {
     damaged = true;
     DatabaseCluster.configureSelfFencing();
@@ -224,24 +244,6 @@ class DatabaseIT {
       // While the witness still votes: an owner that loses quorum may be reset.
       DatabaseCluster.stop();
     }
-  }
-
-  @Test
-  @Order(8)
-  void rollingUpgradeFromTheLastReleaseLosesNoRow() {
-    damaged = true;
-    DatabaseCluster.installRelease();
-    DatabaseCluster.start();
-    awaitRedundancy();
-    assertLosesNoRow(
-        "Upgrade from 8a47d4b, with two switchovers",
-        List.of(),
-        () -> {
-          upgradeInPlace(ALICE);
-          switchOver(ALICE);
-          upgradeInPlace(BOB);
-          switchOver(BOB);
-        });
   }
 
   private static void upgradeInPlace(String owner) {

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** {@code ha history} through a planned move, a hung disk, a crash and a failover with fencing. */
 @LabTest
 @Order(2)
-public class HistoryIT {
+class HistoryIT {
   private static final String GROUP = Cluster.FLOATING + "/24/eth0";
   private static final String FILE = "/var/lib/heartbeat/history";
 
@@ -185,7 +185,7 @@ public class HistoryIT {
   }
 
   /** Waits until lines that match these patterns appear in this order. */
-  public static String awaitHistory(LabHost host, String name, String... patterns) {
+  private static String awaitHistory(LabHost host, String name, String... patterns) {
     return awaitOutput(host, List.of("history", "--since", "1h", name), patterns);
   }
 

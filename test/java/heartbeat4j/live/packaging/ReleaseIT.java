@@ -4,31 +4,26 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import heartbeat4j.ProductText;
-import heartbeat4j.live.failover.ThreeNodesIT;
 import heartbeat4j.live.faults.DiskCluster;
 import heartbeat4j.live.lab.Await;
 import heartbeat4j.live.lab.Cluster;
-import heartbeat4j.live.lab.Lab;
 import heartbeat4j.live.lab.LabHost;
 import heartbeat4j.live.lab.LabSsh;
 import heartbeat4j.live.lab.LabTest;
 import heartbeat4j.live.lab.Pair;
 import heartbeat4j.live.lab.PowerSwitch;
+import heartbeat4j.live.lab.PreviousRelease;
 import heartbeat4j.live.lab.Program;
 import heartbeat4j.live.lab.Shell;
 import heartbeat4j.live.lab.SvcLog;
-import heartbeat4j.live.monitoring.HistoryIT;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -38,10 +33,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
-/** The configuration files, peers and stored state of each release keep working. */
+/** The configuration files, peers and stored state of the previous release keep working. */
 @LabTest
 @Order(1)
 class ReleaseIT {
@@ -59,70 +52,37 @@ class ReleaseIT {
       secondary 198.51.100.102/24/eth0 Svc::s
       """;
 
+  private final Path release = PreviousRelease.home();
   private final Map<String, Path> installed = new TreeMap<>();
 
-  /** The commits that test/lab/release.sh builds. */
-  enum Release {
-    FIRST("18442bc", "4.0.0-SNAPSHOT"),
-    SECOND("8a47d4b", "4.0.0-SNAPSHOT"),
-    THIRD("e0c9c8b8", "4.1.0"),
-    FOURTH("3221d79b", "4.2.0"),
-    FIFTH("4c4773bc", "4.3.0"),
-    SIXTH("6340c86e", "4.4.0");
-
-    private final String commit;
-    private final String version;
-
-    Release(String commit, String version) {
-      this.commit = commit;
-      this.version = version;
-    }
-
-    /** Only the latest release is asked for them, since it has those of the earlier ones. */
-    boolean hasMetricsChecked() {
-      return this == SIXTH;
-    }
-
-    Path home() {
-      Path home = Path.of("target/releases", commit).toAbsolutePath();
-      assumeTrue(Files.isDirectory(home), home + " is missing; run test/lab/release.sh");
-      return home;
-    }
-  }
-
-  @ParameterizedTest
-  @EnumSource
-  void aPairIsUpgradedAndDowngradedAndFailsOverWhileMixed(Release release) {
-    try (Cluster cluster = startRelease(release)) {
-      rollingUpgradeAndDowngradeMoveNothing(cluster, release);
+  @Test
+  void aPairIsUpgradedAndDowngradedAndFailsOverWhileMixed() {
+    try (Cluster cluster = startRelease()) {
+      rollingUpgradeAndDowngradeMoveNothing(cluster);
 
       switchVersion(cluster.secondary, CURRENT_BUILD);
       cluster.awaitRscStatus("local", "local");
       String peer = command(cluster.secondary, "ha", "explain", "primary");
-      assertTrue(peer.contains(release.version), peer);
-      if (release.compareTo(Release.THIRD) >= 0) {
-        settingsReachThePeerInBothDirections(cluster);
-      } else {
-        theOldPeerPreventsMaintenance(cluster.secondary);
-      }
-      aManualMoveSurvivesUpgradeAndDowngrade(cluster, release);
+      assertTrue(peer.contains(PreviousRelease.VERSION), peer);
+      settingsReachThePeerInBothDirections(cluster);
+      aManualMoveSurvivesUpgradeAndDowngrade(cluster);
       theUpgradedNodeHandsOverAndTakesOver(cluster);
     }
   }
 
-  private void rollingUpgradeAndDowngradeMoveNothing(Cluster cluster, Release release) {
+  private void rollingUpgradeAndDowngradeMoveNothing(Cluster cluster) {
     LabHost primary = cluster.primary;
     byte[] uuid = primary.bytes("lib/hb_uuid");
     long generation = generation(primary);
-    Set<String> keys = publishedNames(primary, release);
+    Set<String> keys = publishedNames(primary);
     List<String> started = SvcLog.of(cluster.lab).completedCalls();
 
-    for (Path program : List.of(CURRENT_BUILD, release.home())) {
+    for (Path program : List.of(CURRENT_BUILD, release)) {
       for (LabHost host : cluster.lab.hosts()) {
         switchVersion(host, program);
         cluster.awaitRscStatus("local", "local");
       }
-      awaitPublishedNames(primary, release, keys);
+      awaitPublishedNames(primary, keys);
     }
 
     assertEquals(started, SvcLog.of(cluster.lab).completedCalls(), cluster.lab::diagnostics);
@@ -142,17 +102,11 @@ class ReleaseIT {
     }
   }
 
-  private void theOldPeerPreventsMaintenance(LabHost upgraded) {
-    Shell.Output refused = upgraded.command("ha", "maintenance");
-    assertEquals(1, refused.exit(), refused.text());
-    assertTrue(refused.text().contains("upgrade that node first"), refused.text());
-  }
-
-  private void aManualMoveSurvivesUpgradeAndDowngrade(Cluster cluster, Release release) {
+  private void aManualMoveSurvivesUpgradeAndDowngrade(Cluster cluster) {
     command(cluster.primary, "hb_standby", "all");
     cluster.awaitRscStatus("none", "all");
 
-    for (Path program : List.of(CURRENT_BUILD, release.home())) {
+    for (Path program : List.of(CURRENT_BUILD, release)) {
       switchVersion(cluster.primary, program);
       cluster.awaitRscStatus("none", "all");
     }
@@ -171,82 +125,13 @@ class ReleaseIT {
     cluster.assertAddressOn(cluster.secondary);
   }
 
-  /** Later releases are tested with a fence device instead. */
-  @ParameterizedTest
-  @EnumSource(names = {"FIRST", "SECOND"})
+  @Test
   @Tag("long")
-  void threeNodesAreUpgradedOneByOneAndFailOverWhileMixed(Release release) {
-    Path old = release.home();
-    try (Lab lab =
-        ThreeNodesIT.build("node alpha beta gamma\ndeadtime 10", "on", ThreeNodesIT.RESOURCES)) {
-      LabHost alpha = lab.host("alpha");
-      LabHost gamma = lab.host("gamma");
-      lab.hosts().forEach(host -> install(host, old));
-      lab.hosts().forEach(LabHost::startDaemon);
-      ThreeNodesIT.awaitPreferredOwners(lab);
-
-      upgradeWithoutAMove(lab, gamma);
-      // The upgraded node needs the vote of an old one, and hands back to an old one.
-      alpha.cut("eth0", "both");
-      ThreeNodesIT.awaitOwner(lab, "a", "gamma");
-      alpha.heal("eth0");
-      lab.await(
-          "alpha has rejoined",
-          () -> lab.hosts().stream().allMatch(host -> seeEachOther(alpha, host)));
-      // The cut has degraded alpha's local health, and failback would wait five deadtimes
-      // for each level. A new daemon starts healthy, unless a busy machine degrades it.
-      command(alpha, "heartbeat", "-k");
-      alpha.startDaemon();
-      Await.until(
-          "a has failed back", Duration.ofMinutes(5), lab::diagnostics, () -> alpha.serves("a"));
-      ThreeNodesIT.awaitPreferredOwners(lab);
-      upgradeWithoutAMove(lab, alpha);
-      // The old node receives the others' history messages too.
-      HistoryIT.awaitHistory(
-          alpha,
-          "gamma",
-          "gamma .*acquiring group \\S+ from alpha \\(node failure\\)",
-          "Missing: beta: it runs version 4.0.0-SNAPSHOT");
-      assertEquals(-1, lab.host("beta").log("ha-log").indexOf("h4j_history"));
-      upgradeWithoutAMove(lab, lab.host("beta"));
-
-      SvcLog.of(lab).assertNeverOnTwoHosts();
-    }
-  }
-
-  private static boolean seeEachOther(LabHost one, LabHost other) {
-    return one.statusOf(other).equals("active") && other.statusOf(one).equals("active");
-  }
-
-  private void upgradeWithoutAMove(Lab lab, LabHost host) {
-    awaitAllLocal(lab);
-    List<String> done = SvcLog.of(lab).completedCalls();
-    byte[] uuid = host.bytes("lib/hb_uuid");
-    long generation = generation(host);
-
-    switchVersion(host, CURRENT_BUILD);
-    awaitAllLocal(lab);
-
-    assertEquals(done, SvcLog.of(lab).completedCalls(), lab::diagnostics);
-    assertArrayEquals(uuid, host.bytes("lib/hb_uuid"));
-    assertEquals(generation + 1, generation(host));
-  }
-
-  private static void awaitAllLocal(Lab lab) {
-    lab.await(
-        "each node holds its own group",
-        () -> lab.hosts().stream().allMatch(host -> host.rscStatus().equals("local")));
-  }
-
-  @ParameterizedTest
-  @EnumSource(names = {"THIRD", "FOURTH", "FIFTH", "SIXTH"})
-  @Tag("long")
-  void threeFencedNodesAreUpgradedAndDowngradedAndFenceEachOtherWhileMixed(Release release) {
-    Path old = release.home();
+  void threeFencedNodesAreUpgradedAndDowngradedAndFenceEachOtherWhileMixed() {
     String directives = LONG_TIMEOUTS + "\n" + PowerSwitch.LINE;
     try (DiskCluster cluster = new DiskCluster(3, directives, "alice Writer::disk\n")) {
       List<LabHost> hosts = cluster.lab.hosts();
-      hosts.forEach(host -> install(host, old));
+      hosts.forEach(host -> install(host, release));
       hosts.forEach(LabHost::startDaemon);
       awaitHealthy(cluster);
       LabHost oldOwner = cluster.writer();
@@ -259,7 +144,7 @@ class ReleaseIT {
       LabHost upgradedOwner = cluster.writer();
       theOwnerIsFencedAndReturns(cluster);
       switchVersionWhileWriting(cluster, oldOwner, CURRENT_BUILD);
-      hosts.forEach(host -> switchVersionWhileWriting(cluster, host, old));
+      hosts.forEach(host -> switchVersionWhileWriting(cluster, host, release));
 
       assertEquals(
           List.of(oldOwner.name(), upgradedOwner.name()),
@@ -298,24 +183,16 @@ class ReleaseIT {
     cluster.awaitRecords(1);
   }
 
-  @ParameterizedTest
-  @EnumSource(names = {"FOURTH", "FIFTH", "SIXTH"})
+  @Test
   @Tag("long")
-  void commandsReachANodeOfTheOtherVersionAndAChangeOfTheReleaseIsUndone(Release release)
-      throws IOException {
+  void commandsReachANodeOfTheOtherVersionAndAChangeOfTheReleaseIsUndone() throws IOException {
     LabSsh.need();
-    Path old = release.home();
-    try (Cluster cluster = startRelease(release)) {
+    try (Cluster cluster = startRelease()) {
       LabHost upgraded = cluster.primary;
       LabHost released = cluster.secondary;
       LabSsh.install(cluster.lab);
-      LabSsh.setCommand(released, old + "/bin/ha");
-      if (release.compareTo(Release.FIFTH) >= 0) {
-        theReleasesRecordOfAChangeSurvivesTheUpgrade(cluster);
-      } else {
-        switchVersion(upgraded, CURRENT_BUILD);
-        cluster.awaitRscStatus("local", "local");
-      }
+      LabSsh.setCommand(released, release + "/bin/ha");
+      theReleasesRecordOfAChangeSurvivesTheUpgrade(cluster);
 
       applyLine(upgraded, "script_timeout 10m");
       command(upgraded, "ha", "key", "rotate", "--yes");
@@ -358,12 +235,11 @@ class ReleaseIT {
 
   @Test
   void theStoredProtectionOfAPeerSurvivesUpgradeAndDowngrade() {
-    Path old = Release.SIXTH.home();
     try (DiskCluster cluster = new DiskCluster(2, LONG_TIMEOUTS, "bob Writer::disk\n")) {
       LabHost host = cluster.lab.host("alice");
       LabHost peer = cluster.lab.host("bob");
       peer.write("ha.d/ha.cf", "rw-r--r--", peer.read("ha.d/ha.cf") + PowerSwitch.LINE + "\n");
-      cluster.lab.hosts().forEach(each -> install(each, old));
+      cluster.lab.hosts().forEach(each -> install(each, release));
       cluster.lab.hosts().forEach(LabHost::startDaemon);
       cluster.await(
           "the peer's fence device is stored",
@@ -373,7 +249,7 @@ class ReleaseIT {
       cluster.lab.hosts().forEach(LabHost::powerCut);
       host.write("ha.d/ha.cf", "rw-r--r--", host.read("ha.d/ha.cf") + "deadtime 2\ninitdead 4\n");
 
-      for (Path program : List.of(CURRENT_BUILD, old)) {
+      for (Path program : List.of(CURRENT_BUILD, release)) {
         host.powerOn();
         install(host, program);
         host.startDaemon();
@@ -384,14 +260,12 @@ class ReleaseIT {
     }
   }
 
-  @ParameterizedTest
-  @EnumSource(names = {"FOURTH", "FIFTH", "SIXTH"})
-  void restartStateAndMemberListsSurviveTheUpgrade(Release release) {
-    Path old = release.home();
+  @Test
+  void restartStateAndMemberListsSurviveTheUpgrade() {
     // A daemon that inherits nothing waits for its dead peer for longer than this test does.
     String directives = "initdead 3600\ndeadtime 10\n" + PowerSwitch.LINE;
     try (DiskCluster cluster = new DiskCluster(2, directives, "alice Writer::disk\n")) {
-      cluster.lab.hosts().forEach(host -> install(host, old));
+      cluster.lab.hosts().forEach(host -> install(host, release));
       cluster.lab.hosts().forEach(LabHost::startDaemon);
       awaitHealthy(cluster);
       LabHost dead = cluster.writer();
@@ -399,7 +273,7 @@ class ReleaseIT {
       dead.kill();
       cluster.awaitTakeoverFrom(dead);
 
-      for (Path program : List.of(CURRENT_BUILD, old)) {
+      for (Path program : List.of(CURRENT_BUILD, release)) {
         switchVersion(survivor, program);
         cluster.await(
             "the next daemon knows that its peer is dead, and owns the disk",
@@ -425,11 +299,9 @@ class ReleaseIT {
         () -> host.log("ha-log").contains("the change from \"node alice bob\" to"));
   }
 
-  @ParameterizedTest
-  @EnumSource(names = {"THIRD", "FOURTH", "FIFTH", "SIXTH"})
-  void settingsAndHistorySurviveUpgradeAndDowngrade(Release release) {
-    Path old = release.home();
-    try (Cluster cluster = startRelease(release)) {
+  @Test
+  void settingsAndHistorySurviveUpgradeAndDowngrade() {
+    try (Cluster cluster = startRelease()) {
       LabHost host = cluster.primary;
       command(host, "ha", "disable", "Svc::q", "--wait");
       command(host, "ha", "standby", "secondary", "--wait");
@@ -448,7 +320,7 @@ class ReleaseIT {
       awaitStored(cluster, "ha online", "198.51.100.102");
       assertEquals(3, settings(host).size());
 
-      aRebootIntoTheOtherVersionKeepsTheState(cluster, old);
+      aRebootIntoTheOtherVersionKeepsTheState(cluster, release);
     }
   }
 
@@ -482,7 +354,7 @@ class ReleaseIT {
     assertNotLogged(cluster, host, ProductText.STATE_FILE_DAMAGED, "damaged");
   }
 
-  /** Describes each setting by the keys that the third release prints. */
+  /** Describes each setting without its remaining time, which changes. */
   private Set<String> settings(LabHost host) {
     JsonObject status = JsonParser.parseString(status(host)).getAsJsonObject();
     Set<String> settings = new TreeSet<>();
@@ -511,7 +383,6 @@ class ReleaseIT {
   /** After a reboot and without a peer, the overrides can only come from /var/lib/heartbeat. */
   @Test
   void theLoadBalancersStoredOverridesSurviveTheUpgrade() {
-    Path old = Release.SECOND.home();
     try (Cluster cluster = Cluster.build(Pair.BOTH_HEARTBEAT4J, "off", 1, "initdead 6")) {
       LabHost host = cluster.primary;
       host.write(
@@ -529,7 +400,7 @@ class ReleaseIT {
               checktype = on
               scheduler = wrr
           """);
-      startDirector(cluster, old);
+      startDirector(cluster, release);
       command(host, "ha", "director", "drain", "198.51.100.23");
       command(host, "ha", "director", "ready", "198.51.100.23");
       command(host, "ha", "director", "drain", "198.51.100.21", "--for", "1h");
@@ -555,13 +426,12 @@ class ReleaseIT {
     cluster.awaitAll(cluster.primary);
   }
 
-  private Cluster startRelease(Release release) {
-    Path home = release.home();
-    String metrics = release.hasMetricsChecked() ? "\nmetrics " + METRICS_ADDRESS : "";
-    Cluster cluster = Cluster.build(Pair.BOTH_HEARTBEAT4J, "on", 1, LONG_TIMEOUTS + metrics);
+  private Cluster startRelease() {
+    String directives = LONG_TIMEOUTS + "\nmetrics " + METRICS_ADDRESS;
+    Cluster cluster = Cluster.build(Pair.BOTH_HEARTBEAT4J, "on", 1, directives);
     for (LabHost host : cluster.lab.hosts()) {
       host.write("ha.d/haresources", "rw-r--r--", GROUPS);
-      install(host, home);
+      install(host, release);
     }
     return cluster.startAndAwaitGroups();
   }
@@ -592,22 +462,20 @@ class ReleaseIT {
   }
 
   /** Some keys are absent at times, such as a health check's next run while the check runs. */
-  private void awaitPublishedNames(LabHost host, Release release, Set<String> keys) {
+  private void awaitPublishedNames(LabHost host, Set<String> keys) {
     Set<String> missing = new TreeSet<>(keys);
     Await.until(
         "each JSON key and metric of the release has been printed",
         () -> "missing: " + missing,
         () -> {
-          missing.removeAll(publishedNames(host, release));
+          missing.removeAll(publishedNames(host));
           return missing.isEmpty();
         });
   }
 
-  private Set<String> publishedNames(LabHost host, Release release) {
+  private Set<String> publishedNames(LabHost host) {
     Set<String> names = statusKeys(host);
-    if (release.hasMetricsChecked()) {
-      names.addAll(metricNames(host));
-    }
+    names.addAll(metricNames(host));
     return names;
   }
 
@@ -641,7 +509,7 @@ class ReleaseIT {
     }
   }
 
-  /** The host may have run an earlier release, whose wording does not follow the constant. */
+  /** The host may have run the release, whose wording does not follow the constant. */
   private static void assertNotLogged(
       Cluster cluster, LabHost host, ProductText current, String released) {
     String log = host.log("ha-log");

@@ -3,6 +3,7 @@ package heartbeat4j.live.packaging;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.live.lab.PreviousRelease;
 import heartbeat4j.tools.Ha;
 import java.io.IOException;
 import java.net.URL;
@@ -22,7 +23,7 @@ class ReleasedCommandsIT {
   @Test
   void noSubcommandOrOptionOfTheReleaseIsMissing() throws Exception {
     Set<String> missing;
-    try (URLClassLoader release = loaderOf(ReleaseIT.Release.SIXTH.home())) {
+    try (URLClassLoader release = loaderOf(PreviousRelease.home())) {
       Class<?> ha = release.loadClass("heartbeat4j.tools.Ha");
       missing = usages("ha", ha.getMethod("commandLine").invoke(null));
     }

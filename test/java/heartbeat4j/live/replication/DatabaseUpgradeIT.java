@@ -2,29 +2,25 @@ package heartbeat4j.live.replication;
 
 import static heartbeat4j.live.replication.DatabaseLab.sh;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import heartbeat4j.live.lab.LabHost;
+import heartbeat4j.live.lab.PreviousRelease;
 import heartbeat4j.live.replication.DatabaseLab.Carol;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
-/** Upgrades a cluster with a replicated database from release 4.4.0, one node at a time. */
+/** Upgrades a cluster with a replicated database from the previous release, one node at a time. */
 @ResourceLock(SharedDatabaseLab.THIRD_LAB)
 class DatabaseUpgradeIT extends SharedDatabaseLab {
-  private static final Path RELEASE = Path.of("target/releases/6340c86e").toAbsolutePath();
-
   DatabaseUpgradeIT() {
     super(Carol.WITNESS);
   }
 
   @BeforeAll
   static void requireRelease() {
-    assumeTrue(Files.isDirectory(RELEASE), RELEASE + " is missing; run test/lab/release.sh");
+    PreviousRelease.home();
   }
 
   @Test
@@ -48,8 +44,8 @@ class DatabaseUpgradeIT extends SharedDatabaseLab {
   }
 
   private void downgrade(LabHost host) {
-    restartAfter(host, "mount --bind " + RELEASE + " " + homeOn(host));
-    assertOutput(host, "ha --version", 0, "4.4.0");
+    restartAfter(host, "mount --bind " + PreviousRelease.home() + " " + homeOn(host));
+    assertOutput(host, "ha --version", 0, PreviousRelease.VERSION);
   }
 
   private void upgrade(LabHost host) {

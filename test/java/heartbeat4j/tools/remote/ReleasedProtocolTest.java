@@ -3,6 +3,7 @@ package heartbeat4j.tools.remote;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import heartbeat4j.live.lab.PreviousRelease;
 import heartbeat4j.tools.agent.HostInspection;
 import heartbeat4j.tools.agent.NodeChecks;
 import heartbeat4j.tools.agent.NodeControl;
@@ -18,12 +19,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.api.Test;
 
 /**
  * The names of Java methods, record components and constants are the names on the wire, so none of
- * a release may change. Each file has the lines of {@link WireFormat} that its release has added.
+ * the previous release may change. The file has the output of {@link WireFormat} for that release.
  */
 class ReleasedProtocolTest {
   private static final List<String> ROOTS =
@@ -43,11 +43,11 @@ class ReleasedProtocolTest {
           .map(Class::getName)
           .toList();
 
-  @ParameterizedTest
-  @ValueSource(strings = {"4.2.0", "4.3.0", "4.4.0"})
-  void everyNameAndTypeOfAReleaseIsKept(String release) throws IOException, ClassNotFoundException {
+  @Test
+  void everyNameAndTypeOfTheReleaseIsKept() throws IOException, ClassNotFoundException {
     List<String> released =
-        Files.readAllLines(Path.of("test/resources/ssh-protocol", release + ".txt"));
+        Files.readAllLines(
+            Path.of("test/resources/ssh-protocol", PreviousRelease.VERSION + ".txt"));
     Set<String> present = WireFormat.of(ROOTS);
 
     assertFalse(released.isEmpty());
