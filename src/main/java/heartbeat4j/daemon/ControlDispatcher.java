@@ -108,7 +108,6 @@ final class ControlDispatcher implements ControlHandler {
           submitCommand(new Event.OperatorCommand.Standby(standby.scope().toHoldings()), pending);
       case ControlRequest.Takeover takeover ->
           submitCommand(new Event.OperatorCommand.Takeover(takeover.scope().keyword()), pending);
-      case ControlRequest.Stop _ -> requestStop(pending);
       case ControlRequest.Restart(int seconds) -> requestRestart(seconds, pending);
       case ControlRequest.RestartCheck _ -> checkRestart(reply);
       case ControlRequest.RemovalCheck _ ->
@@ -139,11 +138,8 @@ final class ControlDispatcher implements ControlHandler {
               _ ->
                   replicaRequests.acceptLoss(
                       loss, !context.configuration().policy().requiresMajority(), pending::reply));
-      case ControlRequest.Parameter(String name) ->
-          context.eventLoop().post(_ -> reply.accept(parameterAnswer(name)));
       case ControlRequest.History query ->
           reply.accept(components.historyService().answerQuery(query, false));
-      case ControlRequest.Debug(int step) -> adjustDebugLevel(step, pending);
       case ControlRequest.Version _ -> reply.accept(ControlAnswer.Ok.of(Version.text()));
       case ControlRequest.Build _ -> reply.accept(ControlAnswer.Ok.of(build.describe()));
       case ControlRequest.Ping _ ->
@@ -261,15 +257,6 @@ final class ControlDispatcher implements ControlHandler {
             });
   }
 
-  private void requestStop(PendingRequest pending) {
-    carryOut(
-        pending,
-        engine -> {
-          components.beginShutdown(engine, "requested by an operator");
-          pending.reply(ControlAnswer.Ok.of("stopping"));
-        });
-  }
-
   private void requestRestart(int seconds, PendingRequest pending) {
     Optional<String> obstacle =
         hostRestartRefusal().or(() -> RestartPrecheck.configRefusalReason(context));
@@ -354,19 +341,5 @@ final class ControlDispatcher implements ControlHandler {
         .eventLoop()
         .postWithoutBlocking(engine -> status.complete(components.buildStatus(engine)));
     return ControlAnswer.Ok.of(StatusJson.write(status.join()));
-  }
-
-  private ControlAnswer parameterAnswer(String name) {
-    return context
-        .directiveValue(name)
-        .<ControlAnswer>map(ControlAnswer.Ok::of)
-        .orElseGet(() -> new ControlAnswer.Refused("parameter " + name + " is not set"));
-  }
-
-  private void adjustDebugLevel(int step, PendingRequest pending) {
-    if (pending.tryBegin()) {
-      int level = context.journal().setDebugLevel(context.journal().debugLevel() + step);
-      pending.reply(ControlAnswer.Ok.of("debug now set to " + level));
-    }
   }
 }

@@ -47,13 +47,12 @@ class ControlAccessTest {
     "takeover local, true",
     "move web bob 0, true",
     "reload, true",
-    "stop, false",
     "restart 30, false",
     "fence bob yes, false",
     "fence-confirm bob, false",
     "clear web, false",
     "weigh web1 0 0, false",
-    "debug +1, false"
+    "accept-members, false"
   })
   void haclientMembersMayOnlyMoveGroupsAndReload(String line, boolean allowed) {
     var request = ((ControlRequest.Parsed.Valid) ControlRequest.parse(line)).request();

@@ -21,9 +21,7 @@ class ControlRequestTest {
       requests.add(new ControlRequest.Takeover(scope));
     }
     requests.add(new ControlRequest.Status());
-    requests.add(new ControlRequest.Stop());
     requests.add(new ControlRequest.Reload());
-    requests.add(new ControlRequest.Parameter("deadtime"));
     requests.add(new ControlRequest.Clear("192.0.2.10"));
     requests.add(new ControlRequest.Snapshot());
     requests.add(new ControlRequest.ScriptErrors());
@@ -33,8 +31,6 @@ class ControlRequestTest {
     requests.add(new ControlRequest.CopyDatabase("primary::postgresql::15/main"));
     requests.add(new ControlRequest.CopyResult("primary::postgresql::15/main"));
     requests.add(new ControlRequest.AcceptLoss("primary::postgresql::15/main", 7));
-    requests.add(new ControlRequest.Debug(1));
-    requests.add(new ControlRequest.Debug(-1));
     requests.add(new ControlRequest.Version());
     requests.add(new ControlRequest.Build());
     requests.add(new ControlRequest.Ping());
@@ -68,16 +64,12 @@ class ControlRequestTest {
         "clear",
         "clear a b",
         "takeover everything",
-        "parameter",
-        "parameter a b",
-        "debug",
-        "debug 1",
         "replica",
         "replica copy",
         "replica accept-loss db",
         "replica accept-loss db -1",
         "replica accept-loss db 99999999999999999999",
-        "stop now",
+        "reload now",
         "rm -rf /"
       })
   void malformedRequestIsRejectedWithAReason(String line) {
@@ -110,7 +102,6 @@ class ControlRequestTest {
     assertEquals(
         List.of(
             "status",
-            "parameter deadtime",
             "snapshot",
             "balancer",
             "replica result primary::postgresql::15/main",
@@ -129,7 +120,6 @@ class ControlRequestTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "parameter a?b",
         "clear a?b",
         "fence a?b yes",
         "fence-confirm a?b",

@@ -190,7 +190,7 @@ class ControlServerTest {
           public Optional<List<String>> runCommandInProcess(
               CommandInvocation call, SocketChannel client, DaemonEndpoint endpoint)
               throws IOException {
-            ControlResult result = endpoint.send(new ControlRequest.Stop());
+            ControlResult result = endpoint.send(new ControlRequest.Restart(30));
             UnixListener.sleep(Duration.ofMillis(100));
             return Optional.of(List.of(result.toString()));
           }
@@ -211,13 +211,13 @@ class ControlServerTest {
         EVERYBODY,
         (request, reply) ->
             reply.accept(
-                request instanceof ControlRequest.Stop
+                request instanceof ControlRequest.Restart
                     ? new ControlAnswer.Refused("in flux", true)
                     : new ControlAnswer.Failed("ha.cf:3: bad")));
 
     assertEquals(
         new ControlResult.Refused("in flux", true),
-        ControlClient.send(socket(), new ControlRequest.Stop(), GENEROUS));
+        ControlClient.send(socket(), new ControlRequest.Restart(30), GENEROUS));
     assertEquals(
         new ControlResult.Failed("ha.cf:3: bad"),
         ControlClient.send(socket(), new ControlRequest.Reload(), GENEROUS));
@@ -271,10 +271,10 @@ class ControlServerTest {
   void unprivilegedUserMayStillQuery() {
     start(ControlLimits.DEFAULT, NOBODY);
 
-    ControlResult stop = ControlClient.send(socket(), new ControlRequest.Stop(), GENEROUS);
+    ControlResult restart = ControlClient.send(socket(), new ControlRequest.Restart(30), GENEROUS);
     ControlResult status = ControlClient.send(socket(), new ControlRequest.Status(), GENEROUS);
 
-    var refused = assertInstanceOf(ControlResult.Refused.class, stop);
+    var refused = assertInstanceOf(ControlResult.Refused.class, restart);
     assertTrue(refused.reason().contains("only root"), refused.reason());
     assertEquals(new ControlResult.Answered(List.of("done")), status);
     assertEquals(List.of(new ControlRequest.Status()), handled);

@@ -92,7 +92,7 @@ class PlannedRestartIT {
       Cluster cluster, ArpWatch watch) {
     LabHost host = cluster.primary;
     String before = pid(host);
-    List<String> requests = List.of("standby all", "reload", "restart 30", "stop");
+    List<String> requests = List.of("standby all", "reload", "restart 30");
     host.pause();
     for (String request : requests) {
       host.run("perl", "-MIO::Socket::UNIX", "-le", SEND_AND_LEAVE, request).mustSucceed();

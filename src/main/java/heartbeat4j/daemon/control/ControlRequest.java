@@ -37,9 +37,6 @@ public sealed interface ControlRequest {
   /** Take these groups from the peer. */
   record Takeover(ResourceScope scope) implements ControlRequest {}
 
-  /** Stop all resources and exit. */
-  record Stop() implements ControlRequest {}
-
   /** Read the configuration again. */
   record Reload() implements ControlRequest {
     /** Reading the files may wait for a name server. */
@@ -226,20 +223,6 @@ public sealed interface ControlRequest {
   /** Changes nothing; refused if the other nodes could not run the groups without this one. */
   record RemovalCheck() implements ControlRequest {}
 
-  /** The value of one ha.cf directive. */
-  record Parameter(String name) implements ControlRequest {
-    public Parameter {
-      check(isSingleArgument(name), "parameter name \"%s\"", name);
-    }
-  }
-
-  /** Raise (+1) or lower (-1) the debug level. */
-  record Debug(int step) implements ControlRequest {
-    public Debug {
-      check(step == 1 || step == -1, "debug step %d", step);
-    }
-  }
-
   /**
    * One page of a node's history.
    *
@@ -284,17 +267,12 @@ public sealed interface ControlRequest {
       case "status" -> requireNoArguments(noArguments, command, new Status());
       case "snapshot" -> requireNoArguments(noArguments, command, new Snapshot());
       case "script-errors" -> requireNoArguments(noArguments, command, new ScriptErrors());
-      case "stop" -> requireNoArguments(noArguments, command, new Stop());
       case "reload" -> requireNoArguments(noArguments, command, new Reload());
       case "accept-members" -> requireNoArguments(noArguments, command, new AcceptMembers());
       case "version" -> requireNoArguments(noArguments, command, new Version());
       case "build" -> requireNoArguments(noArguments, command, new Build());
       case "ping" -> requireNoArguments(noArguments, command, new Ping());
       case "standby", "takeover" -> parseStandbyOrTakeover(tokens);
-      case "parameter" ->
-          tokens.size() == 2
-              ? new Parsed.Valid(new Parameter(tokens.get(1)))
-              : new Parsed.Invalid("usage: parameter NAME");
       case "fence-confirm" ->
           tokens.size() == 2 && NodeName.isValid(tokens.get(1))
               ? new Parsed.Valid(new ConfirmFence(tokens.get(1)))
@@ -307,7 +285,6 @@ public sealed interface ControlRequest {
       case "restart-check" -> requireNoArguments(noArguments, command, new RestartCheck());
       case "removal-check" -> requireNoArguments(noArguments, command, new RemovalCheck());
       case "fence" -> parseFence(tokens);
-      case "debug" -> parseDebug(tokens);
       case "move" -> parseMove(line);
       case "set" -> parseSettingChange(tokens);
       case "balancer" -> requireNoArguments(noArguments, command, new Balancer());
@@ -319,8 +296,8 @@ public sealed interface ControlRequest {
               ReplyCode.UNKNOWN_COMMAND_MARKER
                   + " \""
                   + visibleAsciiOnly(command)
-                  + "\"; known: status standby takeover stop restart reload fence"
-                  + " fence-confirm move clear balancer weigh parameter debug"
+                  + "\"; known: status standby takeover restart reload fence"
+                  + " fence-confirm move clear balancer weigh"
                   + " set replica history snapshot restart-check removal-check"
                   + " version ping");
     };
@@ -399,14 +376,6 @@ public sealed interface ControlRequest {
         : new Parsed.Invalid("usage: history [NODE SECONDS BEFORE]");
   }
 
-  private static Parsed parseDebug(List<String> tokens) {
-    return switch (tokens.size() == 2 ? tokens.get(1) : "") {
-      case "+1" -> new Parsed.Valid(new Debug(1));
-      case "-1" -> new Parsed.Valid(new Debug(-1));
-      default -> new Parsed.Invalid("usage: debug +1|-1");
-    };
-  }
-
   private static Parsed parseWeightOverride(List<String> tokens) {
     boolean valid =
         tokens.size() == 4
@@ -466,7 +435,6 @@ public sealed interface ControlRequest {
       case Takeover(ResourceScope scope) -> "takeover " + scope.keyword();
       case Snapshot _ -> "snapshot";
       case ScriptErrors _ -> "script-errors";
-      case Stop _ -> "stop";
       case Restart(int seconds) -> "restart " + seconds;
       case RestartCheck _ -> "restart-check";
       case RemovalCheck _ -> "removal-check";
@@ -474,7 +442,6 @@ public sealed interface ControlRequest {
       case AcceptMembers _ -> "accept-members";
       case ConfirmFence(String node) -> "fence-confirm " + node;
       case Fence(String node, boolean dry) -> "fence " + node + (dry ? " dry-run" : " yes");
-      case Parameter(String name) -> "parameter " + name;
       case Move(String group, String node, long seconds, String reason) ->
           "move %s %s %d %s".formatted(group, node, seconds, reason).strip();
       case Clear(String group) -> "clear " + group;
@@ -487,7 +454,6 @@ public sealed interface ControlRequest {
       case CopyResult(String database) -> "replica result " + database;
       case AcceptLoss(String database, long version) ->
           "replica accept-loss " + database + " " + version;
-      case Debug(int step) -> step > 0 ? "debug +1" : "debug -1";
       case History(String node, long seconds, long before) ->
           node.isEmpty() ? "history" : "history " + node + " " + seconds + " " + before;
       case Version _ -> "version";
@@ -499,20 +465,11 @@ public sealed interface ControlRequest {
   /** True for the queries that any local user may send. */
   default boolean isReadOnly() {
     return switch (this) {
-      case Status _,
-          Snapshot _,
-          Balancer _,
-          CopyResult _,
-          Parameter _,
-          History _,
-          Version _,
-          Build _,
-          Ping _ ->
+      case Status _, Snapshot _, Balancer _, CopyResult _, History _, Version _, Build _, Ping _ ->
           true;
       case Standby _,
           ScriptErrors _,
           Takeover _,
-          Stop _,
           Restart _,
           RestartCheck _,
           RemovalCheck _,
@@ -525,8 +482,7 @@ public sealed interface ControlRequest {
           Administer _,
           Weigh _,
           CopyDatabase _,
-          AcceptLoss _,
-          Debug _ ->
+          AcceptLoss _ ->
           false;
     };
   }

@@ -39,12 +39,6 @@ final class ObserverControlHandler implements ControlHandler {
   public void handle(ControlRequest request, Consumer<ControlAnswer> reply) {
     switch (request) {
       case ControlRequest.Status _ -> loop.post(engine -> replyWithStatus(engine, reply));
-      case ControlRequest.Stop _ ->
-          loop.post(
-              engine -> {
-                engine.end();
-                reply.accept(ControlAnswer.Ok.of("stopping"));
-              });
       case ControlRequest.Version _ -> reply.accept(ControlAnswer.Ok.of(Version.text()));
       case ControlRequest.Build _ -> reply.accept(ControlAnswer.Ok.of(build.describe()));
       case ControlRequest.Ping _ -> loop.post(_ -> reply.accept(ControlAnswer.Ok.of("pong")));
@@ -67,9 +61,7 @@ final class ObserverControlHandler implements ControlHandler {
           ControlRequest.RestartCheck _,
           ControlRequest.RemovalCheck _,
           ControlRequest.Reload _,
-          ControlRequest.Parameter _,
-          ControlRequest.History _,
-          ControlRequest.Debug _ ->
+          ControlRequest.History _ ->
           reply.accept(new ControlAnswer.Refused("an observer accepts no cluster commands"));
     }
   }
