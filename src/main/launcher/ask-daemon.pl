@@ -8,11 +8,11 @@ my ($called, @arguments) = @ARGV;
 my ($name) = $file =~ m{([^/]*)$};
 my $who = $name eq 'ha' ? $name : $called;
 
-# Commands that need no daemon must not wait for a stalled one.
+# Commands that the daemon would leave to the caller must not wait for a stalled one.
 my $first = $arguments[0] // '';
 return if grep { $_ eq '--help' } @arguments;
 return if $name eq 'cl_status' && $first !~ /^\w/;
-return if $name eq 'ha' && $first !~ /^(status|move|clear|fence|fence-confirm)$/;
+return if $name eq 'ha' && $first ne 'status';
 
 # Java writes in the character set of the caller's locale.
 my ($locale) = grep { length } map { $_ // '' } @ENV{qw(LC_ALL LC_CTYPE LANG)}, 'C';
@@ -28,7 +28,7 @@ my $call = join "\t", 'call', $name, $called, $date, $coloured, $dated, @argumen
 return if length $call > 1000 || $call =~ /[^ -~\t]/ || grep /\t/, @ARGV;
 
 local $SIG{ALRM} = sub {
-    if ($name eq 'ha' && $first eq 'status' && grep { $_ eq '--nagios' } @arguments) {
+    if ($name eq 'ha' && grep { $_ eq '--nagios' } @arguments) {
         print "HEARTBEAT CRITICAL - the daemon did not respond within 5 s\n";
         exit 2;
     }
@@ -52,7 +52,7 @@ return if !$runs || $answer =~ /^(refused|error): /;
 
 if ($answer !~ /^ok\n(\d+)\n(.*)\n\z/s) {
     # The daemon has just exited. A query is safe to repeat; a command that changes state is not.
-    return if $name eq 'cl_status' || $first eq 'status';
+    return if $name eq 'cl_status' || $name eq 'ha';
     print STDERR "$who: the daemon closed the connection without a response\n";
     exit 1;
 }

@@ -1,5 +1,6 @@
 package heartbeat4j.tools;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -14,12 +15,15 @@ import heartbeat4j.daemon.control.status.StatusFixture;
 import heartbeat4j.tools.common.ExitCode;
 import heartbeat4j.tools.status.StatusOptions;
 import heartbeat4j.tools.status.StatusQuery;
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
+import java.nio.channels.Channels;
 import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -51,14 +55,7 @@ class AskDaemonTest extends LauncherLayout {
         "cl_status bogus, 11, invalid sub-command.,",
         "ha status, 1, invalid status, status",
         "ha status -v web, 1, invalid status, status",
-        "ha status --nagios, 3, HEARTBEAT UNKNOWN - invalid status, status",
-        "ha move web bob --until 8h, 0, ``, move web bob 28800; status",
-        "ha move --reason=disk web bob, 0, ``, move web bob 0 disk; status",
-        "ha move web bob --until soon, 2, invalid duration,",
-        "ha clear web, 0, under way, clear web",
-        "ha fence bob, 2, kills all its services,",
-        "ha fence bob --yes, 0, under way, fence bob yes",
-        "ha fence-confirm bob, 0, ``, fence-confirm bob"
+        "ha status --nagios, 3, HEARTBEAT UNKNOWN - invalid status, status"
       })
   void runningDaemonExecutesTheCommandWithoutANewJvm(
       String call, int code, String text, String expectedRequest) throws Exception {
@@ -74,7 +71,7 @@ class AskDaemonTest extends LauncherLayout {
       assertTrue(outcome.output().contains(text), outcome.output());
       assertFalse(outcome.output().contains("java\n"), outcome.output());
       assertEquals(
-          expectedRequest == null ? List.of() : List.of(expectedRequest.split("; ")),
+          expectedRequest == null ? List.of() : List.of(expectedRequest),
           daemon.requests.stream().map(ControlRequest::toLine).toList());
     }
   }
@@ -89,21 +86,37 @@ class AskDaemonTest extends LauncherLayout {
         "status web extra",
         "status --json web",
         "status --nagios --json",
+        "status -v -v",
+        "status @web",
+        "status 'web'",
+        "status a\tb",
         "check",
-        "move web",
-        "move web bob --until",
-        "move web bob --reason a --reason b",
-        "move web bob --reason a\tb",
-        "move web @bob",
-        "clear 'web'",
-        "fence bob --yes --yes",
-        "fence --help"
+        "move web bob",
+        "clear web",
+        "fence bob --yes",
+        "fence-confirm bob"
       })
   void complexInvocationStartsAJvmAndSendsNoRequest(String words) throws Exception {
     try (FakeDaemon daemon = FakeDaemon.answering(prepareControlSocket(), ControlAnswer.Ok.of())) {
       String[] arguments = words.isEmpty() ? new String[0] : words.split(" ");
 
       assertEquals(new Outcome(0, "java\n"), run("ha", arguments));
+      assertEquals(List.of(), daemon.requests);
+    }
+  }
+
+  /** The client of 4.5.0 sends these commands to the daemon, and starts a JVM after a refusal. */
+  @ParameterizedTest
+  @ValueSource(strings = {"move web bob", "clear web", "fence bob --yes", "fence-confirm bob"})
+  void daemonLeavesAChangeToItsCaller(String command) throws Exception {
+    Path socket = prepareControlSocket();
+    try (FakeDaemon daemon = FakeDaemon.answering(socket, ControlAnswer.Ok.of());
+        SocketChannel client = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
+      String call = "call\tha\tha\tDec 22\tplain\tbare\t" + command.replace(' ', '\t');
+      client.write(UTF_8.encode(call + "\n"));
+
+      String answer = new BufferedReader(Channels.newReader(client, UTF_8)).readLine();
+      assertTrue(answer.startsWith("refused: "), answer);
       assertEquals(List.of(), daemon.requests);
     }
   }

@@ -4,12 +4,8 @@ import heartbeat4j.daemon.control.CommandInvocation;
 import heartbeat4j.daemon.control.ControlRequest;
 import heartbeat4j.daemon.control.ControlResult;
 import heartbeat4j.daemon.control.clientapi.InProcessCommands;
-import heartbeat4j.tools.admin.WaitReasons;
 import heartbeat4j.tools.common.ExitCode;
 import heartbeat4j.tools.common.HaLog;
-import heartbeat4j.tools.common.OperatorRequest;
-import heartbeat4j.tools.common.RequestSender;
-import heartbeat4j.tools.common.SimpleArguments;
 import heartbeat4j.tools.status.StatusOptions;
 import heartbeat4j.tools.status.StatusQuery;
 import java.io.PrintWriter;
@@ -18,8 +14,9 @@ import java.util.Optional;
 import java.util.concurrent.Semaphore;
 
 /**
- * Runs commands inside the daemon, with the same code as in a separate process but without the cost
- * of starting a JVM. Command lines that need picocli are left to the caller.
+ * Runs {@code ha status} and Heartbeat's commands inside the daemon, with the same code as in a
+ * separate process but without the cost of starting a JVM. All other commands, and command lines
+ * that need picocli, are left to the caller.
  */
 final class DaemonCommands implements InProcessCommands {
   /** Limits the load on the daemon; further callers start their own JVM. */
@@ -69,32 +66,19 @@ final class DaemonCommands implements InProcessCommands {
       case "ha" -> {
         PrintWriter out = CapturedOutput.autoFlushingWriter(output.out);
         PrintWriter err = CapturedOutput.autoFlushingWriter(output.err);
-        yield runHa(invocation, daemon, out, err);
+        yield runHaStatus(invocation, daemon, out, err);
       }
       default -> Optional.empty();
     };
   }
 
-  private static Optional<ExitCode> runHa(
+  private static Optional<ExitCode> runHaStatus(
       CommandInvocation invocation, Daemon daemon, PrintWriter out, PrintWriter err) {
-    if (invocation.arguments().isEmpty()) {
+    List<String> arguments = invocation.arguments();
+    if (arguments.isEmpty() || !arguments.getFirst().equals("status")) {
       return Optional.empty();
     }
-    String name = invocation.arguments().getFirst();
-    List<String> arguments = invocation.arguments().subList(1, invocation.arguments().size());
-    if (!name.equals("status")) {
-      Optional<ExitCode> code =
-          parseRequest(name, arguments).map(it -> RequestSender.send(it, daemon, out, err));
-      if (name.equals("move") && code.equals(Optional.of(ExitCode.OK))) {
-        queryStatusUnlessTooLarge(daemon)
-            .flatMap(answer -> WaitReasons.queryStatus(_ -> answer))
-            .flatMap(
-                it -> WaitReasons.ofHeldGroup(it, parseMove(arguments).orElseThrow().operand(0)))
-            .ifPresent(reason -> err.println("ha: the move has to wait: " + reason));
-      }
-      return code;
-    }
-    return StatusOptions.parse(arguments, invocation.coloured())
+    return StatusOptions.parse(arguments.subList(1, arguments.size()), invocation.coloured())
         .flatMap(
             options ->
                 queryStatusUnlessTooLarge(daemon)
@@ -108,36 +92,5 @@ final class DaemonCommands implements InProcessCommands {
         result instanceof ControlResult.Answered(List<String> lines)
             && lines.stream().mapToInt(String::length).sum() > STATUS_CHARS_MAX;
     return large ? Optional.empty() : Optional.of(result);
-  }
-
-  private static Optional<SimpleArguments> parseMove(List<String> arguments) {
-    return SimpleArguments.parse(arguments, 2, "--until=", "--reason=");
-  }
-
-  /** Empty for other subcommands, and for arguments that need picocli. */
-  private static Optional<OperatorRequest> parseRequest(String name, List<String> arguments) {
-    return switch (name) {
-      case "move" ->
-          parseMove(arguments)
-              .map(
-                  parsed ->
-                      OperatorRequest.move(
-                          parsed.operand(0),
-                          parsed.operand(1),
-                          parsed.optionValue("--until"),
-                          parsed.optionValue("--reason")));
-      case "clear" ->
-          SimpleArguments.parse(arguments, 1)
-              .map(parsed -> OperatorRequest.clearFailures(parsed.operand(0)));
-      // --dry-run is left to the caller, because the fence device may take longer to respond
-      // than the launcher waits for the daemon.
-      case "fence" ->
-          SimpleArguments.parse(arguments, 1, "--yes")
-              .map(parsed -> OperatorRequest.fence(parsed.operand(0), false, parsed.has("--yes")));
-      case "fence-confirm" ->
-          SimpleArguments.parse(arguments, 1)
-              .map(parsed -> OperatorRequest.confirmFence(parsed.operand(0)));
-      default -> Optional.empty();
-    };
   }
 }

@@ -20,6 +20,10 @@ public final class Rehearsal {
     Ha.execute("--version"); // Loads every subcommand.
     Ha.execute("status", "--verbose");
     Ha.execute("status", "--nagios");
+    Ha.execute("move", "no-such-group", "no-such-node", "--for", "1h");
+    Ha.execute("clear", "no-such-group");
+    Ha.execute("fence", "no-such-node", "--dry-run");
+    Ha.execute("fence-confirm", "no-such-node");
     ClStatus status = new ClStatus(paths.clientSocket(), System.out, System.err);
     for (String subcommand : List.of("hbstatus", "rscstatus", "listnodes")) {
       status.run(List.of(subcommand));

@@ -42,10 +42,6 @@ public final class WaitReasons {
         .map(status.labels()::applyTo);
   }
 
-  public static Optional<String> ofHeldGroup(StatusDocument status, String name) {
-    return status.findGroup(name).flatMap(group -> heldDisk(status, group));
-  }
-
   /** The holder of a disk on the group's owner, for which a planned move may be waiting. */
   static Optional<String> heldDisk(StatusDocument status, GroupView group) {
     return group.cluster().owners().stream()
@@ -93,7 +89,7 @@ public final class WaitReasons {
         .findGroup(name)
         .filter(group -> isStartingElsewhere(status, group, target))
         .flatMap(group -> describeActivity(status, group))
-        .or(() -> ofHeldGroup(status, name))
+        .or(() -> status.findGroup(name).flatMap(group -> heldDisk(status, group)))
         .map(status.labels()::applyTo);
   }
 

@@ -1,6 +1,5 @@
 package heartbeat4j.tools.status;
 
-import heartbeat4j.tools.common.SimpleArguments;
 import java.util.List;
 import java.util.Optional;
 
@@ -10,7 +9,7 @@ import java.util.Optional;
  * @param group the operator's name for the only group to show
  */
 public record StatusOptions(Format format, Optional<String> group, boolean coloured) {
-  private static final String[] FORMATS = {"--json", "--nagios", "--verbose", "-v"};
+  private static final List<String> FORMATS = List.of("--json", "--nagios", "--verbose", "-v");
 
   /** The output formats. */
   public enum Format {
@@ -29,17 +28,21 @@ public record StatusOptions(Format format, Optional<String> group, boolean colou
 
   /** Parses the common command lines; empty if the arguments need picocli. */
   public static Optional<StatusOptions> parse(List<String> arguments, boolean coloured) {
-    return SimpleArguments.parse(arguments, 0, FORMATS)
-        .or(() -> SimpleArguments.parse(arguments, 1, FORMATS).filter(it -> !it.has("--json")))
-        .filter(it -> it.options().size() <= 1)
-        .map(
-            it ->
-                new StatusOptions(
-                    selectedFormat(it), it.operands().stream().findFirst(), coloured));
+    List<String> formats = arguments.stream().filter(FORMATS::contains).toList();
+    List<String> groups = arguments.stream().filter(it -> !FORMATS.contains(it)).toList();
+    boolean json = formats.contains("--json");
+    if (formats.size() > 1
+        || groups.size() > (json ? 0 : 1)
+        || !groups.stream().allMatch(StatusOptions::isLiteralArgument)) {
+      return Optional.empty();
+    }
+    boolean verbose = formats.contains("--verbose") || formats.contains("-v");
+    Format format = Format.of(json, formats.contains("--nagios"), verbose);
+    return Optional.of(new StatusOptions(format, groups.stream().findFirst(), coloured));
   }
 
-  private static Format selectedFormat(SimpleArguments parsed) {
-    boolean verbose = parsed.has("--verbose") || parsed.has("-v");
-    return Format.of(parsed.has("--json"), parsed.has("--nagios"), verbose);
+  /** Excludes what picocli treats specially: options, "@" argument files and quotes. */
+  private static boolean isLiteralArgument(String argument) {
+    return !argument.isEmpty() && "-@\"'".indexOf(argument.charAt(0)) < 0;
   }
 }
