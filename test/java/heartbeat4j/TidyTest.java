@@ -64,7 +64,7 @@ class TidyTest {
           + " CreationCheck Heartbeat3Notes KeyRotation PeerVersion ProcessTransport ScriptText"
           + " PsqlSession ResourceAdapters SecretValues StrayChecks"
           // The wording of earlier versions.
-          + " OlderDaemonStatus OlderNodeReplies";
+          + " OlderNodeReplies";
 
   private static final List<Source> SOURCES = new ArrayList<>();
 

@@ -83,7 +83,7 @@ class ClStatusTest {
         "rscstatus -m, 0, This node is holding local resources.|",
         "hbparameter -p deadtime, 0, 6|",
         "hbparameter -m -p deadtime, 0, Heartbeat parameter deadtime's value: 6|",
-        "hbparameter -p hbversion, 0, 4.0.0 (heartbeat4j)|",
+        "hbparameter -p hbversion, 0, 5.0.0 (heartbeat4j)|",
         "test, 0, `Dead time: 6000| keeplive time: 1000| mynodeid: primary| rsc: local|`",
       })
   void outputMatchesHeartbeat3(String command, int code, String printed) throws IOException {
@@ -139,7 +139,7 @@ class ClStatusTest {
   void verboseStatusListsNodesInReverseOrder() throws IOException {
     assertEquals(0, run(StatusFixture.healthy(), "hbstatus -v"));
 
-    String head = "version:~4.0.0 (heartbeat4j)|managed by:~\"haresources\"|";
+    String head = "version:~5.0.0 (heartbeat4j)|managed by:~\"haresources\"|";
     assertEquals(head + BLOCKS, escapeWhitespace(out.text()));
   }
 
@@ -148,7 +148,7 @@ class ClStatusTest {
     assertEquals(0, run(StatusFixture.healthy(), "hbstatus -m -v"));
 
     String head =
-        "Heartbeat version 4.0.0 (heartbeat4j)|Resources controlled by \"haresources\"|"
+        "Heartbeat version 5.0.0 (heartbeat4j)|Resources controlled by \"haresources\"|"
             + "The nodes are as follow:|";
     String blocks = BLOCKS.replace(")|~", ")|~this node has the following heartbeat links:|~");
     assertEquals(head + blocks, escapeWhitespace(out.text()));

@@ -223,7 +223,7 @@ final class HistoryService {
       return Optional.of("it is down or unreachable");
     }
     String version = peer.get().version();
-    return PeerVersion.predatesVersionField(version)
+    return version.equals(PeerVersion.HEARTBEAT_3)
         ? Optional.of("it runs version " + version + ", which keeps no history")
         : Optional.empty();
   }

@@ -168,7 +168,7 @@ final class RestartCommand implements Callable<Integer> {
                   .formatted(name));
         }
       } catch (IOException _) {
-        // A daemon of 4.2.0 or earlier has kept no copy.
+        // The daemon could not write its copy, so an edit cannot be detected.
       }
     }
   }
@@ -277,8 +277,7 @@ final class RestartCommand implements Callable<Integer> {
     ControlRequest request = new ControlRequest.Restart(withinSeconds);
     long deadline = System.nanoTime() + request.timeout().toNanos();
     ControlResult result = ControlClient.send(runtimePaths().controlSocket(), request);
-    // The answer may have been lost, and a daemon of 4.2.0 or earlier reports a timeout while
-    // its restart continues.
+    // The answer may have been lost while the restart continues.
     boolean undecided =
         result instanceof ControlResult.Failed || result instanceof ControlResult.Hung;
     if (undecided && DaemonStopper.exitsBefore(pid, deadline)) {

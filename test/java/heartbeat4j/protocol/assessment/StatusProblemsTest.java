@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.daemon.control.status.StatusEditor;
+import heartbeat4j.protocol.membership.PeerVersion;
 import heartbeat4j.protocol.model.status.StatusDocument;
 import heartbeat4j.protocol.model.status.StatusProblem;
 import heartbeat4j.protocol.model.status.StatusProblems;
@@ -13,6 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class StatusProblemsTest {
   private static final String FAILING = "good:false,row:0,fall:1,rise:1,words:'exit code 1'";
@@ -80,51 +82,42 @@ class StatusProblemsTest {
   }
 
   @ParameterizedTest
-  @CsvSource(
-      delimiter = '|',
-      quoteCharacter = '`',
-      textBlock =
-          """
-                    warning resource_unknown web | groups.0.resources.1.lastRun | 'status: unknown'
-                    warning watchdog_failed primary | helpers | \
-                    [{name:'watchdog /dev/w',state:s,reason:r,attention:true}]
-                    warning respawn_failed primary | helpers | \
-                    [{name:'failfast root x',state:s,reason:r,attention:true}]
-                    warning configuration_invalid primary | helpers | \
-                    [{name:'configuration on disk',state:s,reason:r,attention:true}]
-                    warning state_unwritable primary | helpers | \
-                    [{name:'state directory',state:s,reason:r,attention:true}]
-                    warning takeover_at_risk primary | helpers | \
-                    [{name:'takeover of group web',state:s,reason:r,attention:true}]
-                    warning fence_device_failed primary | helpers | \
-                    [{name:'stonith null',state:s,reason:r,attention:true}]
-                    critical fence_device_failed primary | helpers | \
-                    [{name:'fence_agent fence_scsi',state:unsafe,reason:r,attention:true}]
-                    critical service_without_server s | balancer | {services:1,withoutServer:[s]}
-                    warning load_balancer_failed primary | balancer | {services:1,problems:[p]}
-                    critical address_failed a | addresses | \
-                    [{address:a,on:'',state:conflict,reason:r,attention:true}]
-                    """)
-  void faultOfAnOlderDaemonIsTakenFromItsWording(String expected, String path, String value) {
-    status.set(path, value);
+  @ValueSource(strings = {"4.0.0-SNAPSHOT", "4.1.0", "4.4.0"})
+  void peerBelowTheVersionFloorIsCriticalWhileItIsAlive(String version) {
+    String unsupported = "critical node_version_unsupported secondary";
+    status.set("nodes.1.version", "'" + version + " (heartbeat4j)'");
 
-    assertEquals(List.of(expected), codes(StatusProblems.of(status.olderDocument())));
+    assertEquals(List.of(unsupported), codes());
+    assertEquals(
+        "node secondary runs version %s (heartbeat4j), but the oldest supported one is 4.5.0"
+            .formatted(version),
+        status.document().problems().getFirst().text());
+
+    status.peerDead();
+    assertFalse(codes().contains(unsupported));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"4.5.0", "4.10.0", "5.0.0", "development", PeerVersion.HEARTBEAT_3})
+  void supportedPeerIsNoProblem(String version) {
+    status.set("nodes.1.version", "'" + version + "'");
+
+    assertEquals(List.of(), codes());
   }
 
   @Test
-  void wordingOfThisReleaseCausesNoProblem() {
+  void wordingCausesNoProblem() {
     status.set("groups.0.resources.1.lastRun", "'status: unknown'");
 
     assertEquals(List.of(), codes());
   }
 
   @Test
-  void addressInUseIsTakenFromTheWordingOnlyForAnOlderDaemon() {
+  void addressInUseIsTakenFromItsFlag() {
     String inUse = "critical address_in_use web";
     status.peerDead().set("nodes.1.silentMillis", "null").set("groups.0.state", "failed");
     status.set("groups.0.reason", "'used by a peer, from which no heartbeat was ever received, x'");
     assertFalse(codes().contains(inUse));
-    assertTrue(codes(StatusProblems.of(status.olderDocument())).contains(inUse));
 
     status.set("groups.0.reason", "r").set("groups.0.addressInUse", "true");
     assertTrue(codes().contains(inUse));

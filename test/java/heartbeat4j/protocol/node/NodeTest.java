@@ -293,7 +293,6 @@ class NodeTest {
             new Action.Reply(request, false, "node bob is not available to take over")));
   }
 
-  /** The commands of 4.2.0 depend on the last clause of the reason. */
   @Test
   void nodeListChangeIsRefusedTemporarilyUntilTheGroupsAreProbed() {
     var policy = Fixture.policy(Failback.ON);

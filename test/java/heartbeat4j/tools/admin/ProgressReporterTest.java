@@ -139,10 +139,8 @@ class ProgressReporterTest {
     StatusDocument first =
         status.set("condition.waits", "['Not yet: it ends in 2.0 s']").document();
     StatusDocument later = status.set("condition.waits", "['Not yet: it ends soon']").document();
-    StatusDocument older =
-        status.set("condition.waits", "['Not yet: it ends in 15 ms']").olderDocument();
 
-    disable(first, later, older, disabled(List.of()));
+    disable(first, later, disabled(List.of()));
 
     assertEquals(
         List.of("  1.0 s  Not yet: it ends in 2.0 s"),

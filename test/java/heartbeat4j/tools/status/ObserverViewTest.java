@@ -40,7 +40,7 @@ class ObserverViewTest {
     assertEquals(
         """
                 third is observing (sends no packets, starts no resources), no hand-over
-                heartbeat 4.0.0 (heartbeat4j), pid 4711, auto_failback off
+                heartbeat 5.0.0 (heartbeat4j), pid 4711, auto_failback off
 
                 NODE       STATE   HOLDS  LAST SEEN  LINKS
                 primary    active  none   0.4 s ago  eth0 up

@@ -52,7 +52,7 @@ class StatusCommandTest {
     assertEquals(
         """
         primary is active, holds the local groups, settled
-        heartbeat 4.0.0 (heartbeat4j), pid 4711, auto_failback on
+        heartbeat 5.0.0 (heartbeat4j), pid 4711, auto_failback on
 
         NODE            STATE   HOLDS  LAST SEEN  LINKS
         primary         active  local  this node  eth0 up
@@ -178,10 +178,9 @@ class StatusCommandTest {
             .replace(
                 "\"overlaps\":",
                 "\"balancer\":{\"services\":3,\"withoutServer\":"
-                    + "[\"198.51.100.100:80 tcp\"]},\"overlaps\":");
+                    + "[\"198.51.100.100:80 tcp\"],\"problems\":[],\"notes\":[]},\"overlaps\":");
     StatusDocument document = StatusEditor.assess(json);
 
-    // A document without "problems" and "notes" is read, and written with both empty.
     String written = StatusJson.write(document);
     assertTrue(written.contains("tcp\"],\"problems\":[],\"notes\":[]}"), written);
     assertEquals(ExitCode.DEGRADED, show(document, false));

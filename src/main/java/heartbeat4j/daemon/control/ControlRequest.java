@@ -241,7 +241,7 @@ public sealed interface ControlRequest {
   /** The daemon's version. */
   record Version() implements ControlRequest {}
 
-  /** The daemon's {@link BuildInfo}; versions before 4.3.0 do not know this request. */
+  /** The daemon's {@link BuildInfo}. */
   record Build() implements ControlRequest {}
 
   /** Tests that the daemon's event loop is responsive. */

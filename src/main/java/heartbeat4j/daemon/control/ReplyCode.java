@@ -16,7 +16,7 @@ enum ReplyCode {
   /** The start of the reason that distinguishes {@link #UNKNOWN_COMMAND} from other errors. */
   static final String UNKNOWN_COMMAND_MARKER = "unknown command";
 
-  /** The second line of a temporary refusal. A client before 4.3.0 ignores it. */
+  /** The second line of a temporary refusal. */
   static final String TEMPORARY = "temporary";
 
   private final String prefix;

@@ -3,6 +3,7 @@ package heartbeat4j.protocol.assessment;
 import static heartbeat4j.protocol.model.status.StatusProblem.Severity.CRITICAL;
 import static heartbeat4j.protocol.model.status.StatusProblem.Severity.WARNING;
 
+import heartbeat4j.protocol.membership.VersionFloor;
 import heartbeat4j.protocol.model.NextStep;
 import heartbeat4j.protocol.model.status.AdminView;
 import heartbeat4j.protocol.model.status.Finding;
@@ -56,6 +57,7 @@ final class ClusterProblems {
 
   private List<StatusProblem> find() {
     document.nodes().forEach(this::checkNode);
+    document.nodes().forEach(this::checkVersion);
     document.quorum().filter(it -> !it.present()).ifPresent(this::addNoQuorum);
     document.fences().forEach(this::addPendingFence);
     document.condition().memberObstacles().forEach(it -> problems.add(it.toProblem()));
@@ -141,6 +143,16 @@ final class ClusterProblems {
     } else {
       String text = state + ", but has not joined the cluster" + cause;
       add(Code.NODE_STARTING, WARNING, name, text);
+    }
+  }
+
+  private void checkVersion(Node node) {
+    String version = node.version().orElse("");
+    if (VersionFloor.excludes(version) && !node.isDeadMember()) {
+      String text =
+          "node %s runs version %s, but the oldest supported one is %s"
+              .formatted(node.name(), version, VersionFloor.RELEASE);
+      add(Code.NODE_VERSION_UNSUPPORTED, CRITICAL, node.name(), text);
     }
   }
 

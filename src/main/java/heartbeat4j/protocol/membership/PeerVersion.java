@@ -3,7 +3,9 @@ package heartbeat4j.protocol.membership;
 import heartbeat4j.protocol.model.message.Body;
 import heartbeat4j.protocol.model.message.Message;
 
-/** The program version that a node advertises in its heartbeats, for display only. */
+/**
+ * The program version that a node advertises in its heartbeats. It decides nothing about ownership.
+ */
 public final class PeerVersion {
   private static final String FIELD = "h4j_version";
   private static final int LENGTH_MAX = 64;
@@ -14,11 +16,6 @@ public final class PeerVersion {
   public static final String HEARTBEAT_3 = "3 or older (Heartbeat)";
 
   private PeerVersion() {}
-
-  /** Whether a peer's version is Heartbeat 3 or a release that advertises none. */
-  public static boolean predatesVersionField(String version) {
-    return version.equals(UNADVERTISED) || version.equals(HEARTBEAT_3);
-  }
 
   public static Message.Text toMessageField(String version) {
     return new Message.Text(FIELD, version);

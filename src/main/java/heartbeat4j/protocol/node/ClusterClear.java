@@ -71,10 +71,10 @@ final class ClusterClear {
       if (silent || !peer.isAlive() || peer.isShuttingDown()) {
         results.put(peer.name(), "not in contact");
       } else if (peer.sendsReceptionReports()) {
-        results.put(peer.name(), "no answer (it is busy, or older than 4.4.0); run ha clear there");
+        results.put(peer.name(), "no answer; run ha clear there");
         awaited.add(peer.name());
       } else {
-        results.put(peer.name(), "not cleared, because it runs an older version");
+        results.put(peer.name(), "not cleared, because it runs Heartbeat 3");
       }
     }
     results.keySet().removeIf(it -> !policy.nodes().contains(it) || policy.quorum().isWitness(it));

@@ -43,7 +43,6 @@ final class NodeListReload {
         .map(it -> refuseWhile("group " + it.name() + " is being probed, started or stopped"));
   }
 
-  /** The commands of 4.2.0 recognise the last clause, so it must not change. */
   private static CommandResult refuseWhile(String activity) {
     return new CommandResult.Refused(
         "the node list changed while " + activity + "; repeat the reload afterwards",

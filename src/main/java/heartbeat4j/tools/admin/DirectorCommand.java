@@ -125,11 +125,8 @@ public final class DirectorCommand implements Callable<Integer> {
     return object.get(name).getAsString();
   }
 
-  /** Empty where an older daemon omits the key. */
   private static List<String> readStrings(JsonObject object, String name) {
-    return object.has(name)
-        ? object.getAsJsonArray(name).asList().stream().map(JsonElement::getAsString).toList()
-        : List.of();
+    return object.getAsJsonArray(name).asList().stream().map(JsonElement::getAsString).toList();
   }
 
   /** A subcommand that applies to one real server. */

@@ -222,7 +222,7 @@ public final class ProgressReporter {
     return admin.probing()
         || !admin.unconfirmed().isEmpty()
         || !admin.transitionsComplete()
-        // An older peer reports only whether it is settled.
+        // Heartbeat 3 reports only whether it is settled.
         || (!admin.ignoring().isEmpty() && !status.settled())
         || admin.transitions().stream().anyMatch(it -> isTransitionInProgress(admin, it))
         || status.groups().stream().anyMatch(it -> isAwaitingOwner(status, it));

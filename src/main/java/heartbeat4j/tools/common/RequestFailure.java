@@ -15,7 +15,8 @@ public record RequestFailure(ExitCode code, String reason) {
           withReason("heartbeat is not running on this machine; start it first");
       case ControlResult.Denied(String reason) -> withReason(reason + "; run it as root (sudo)");
       case ControlResult.Refused(String reason, _) -> withReason("refused: " + reason);
-      case ControlResult.UnknownCommand(String reason) -> withReason(reason);
+      case ControlResult.UnknownCommand(String reason) ->
+          withReason(reason + "; the running daemon is older than this command, so run ha restart");
       case ControlResult.Failed(String reason) -> withReason(reason);
       case ControlResult.Hung(Duration waited) ->
           new RequestFailure(

@@ -54,8 +54,6 @@ public final class HistoryQuery {
     return switch (daemon.send(request)) {
       case ControlResult.Answered(List<String> lines) -> lines;
       case ControlResult.Refused(String reason, _) -> throw new IOException(reason);
-      case ControlResult.UnknownCommand _ ->
-          throw new IOException("the running daemon keeps no history; run ha restart");
       case ControlResult.Unanswered other ->
           throw new IOException(RequestFailure.of(other).reason());
     };

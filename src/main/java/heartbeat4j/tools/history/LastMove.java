@@ -23,7 +23,7 @@ public final class LastMove {
       HistoryReport report = HistoryQuery.queryLocal(daemon, HistoryQuery.ALL_SECONDS);
       return lines(report.ofGroup(group), ZoneId.systemDefault());
     } catch (IOException _) {
-      // Earlier releases refuse the request; the rest of the explanation needs no history.
+      // The rest of the explanation needs no history.
       return List.of();
     }
   }

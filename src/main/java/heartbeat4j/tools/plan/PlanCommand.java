@@ -124,7 +124,6 @@ public final class PlanCommand implements Callable<Integer> {
           PlanInput.fromJson(String.join("", lines))
               .map(this::planRequestedChange)
               .orElseGet(this::reportVersionMismatch);
-      case ControlResult.UnknownCommand _ -> reportVersionMismatch();
       case ControlResult.Unanswered unanswered -> reportRequestFailure(unanswered);
     };
   }

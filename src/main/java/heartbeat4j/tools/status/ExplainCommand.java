@@ -76,7 +76,7 @@ public final class ExplainCommand implements Callable<Integer> {
         });
   }
 
-  /** Empty for users other than root, from an observer, and from an older daemon. */
+  /** Empty for users other than root, and from an observer. */
   private static List<String> queryScriptErrors(DaemonEndpoint daemon) {
     return daemon.send(new ControlRequest.ScriptErrors())
             instanceof ControlResult.Answered(List<String> lines)

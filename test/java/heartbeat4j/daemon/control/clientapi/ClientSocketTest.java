@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Timeout(60)
 class ClientSocketTest {
   private static final String GREETING =
-      "|deadtime=1770|keepalive=3e8|node=primary|hbversion=4.0.0 (heartbeat4j)"
+      "|deadtime=1770|keepalive=3e8|node=primary|hbversion=5.0.0 (heartbeat4j)"
           + "|pacemaker=false|logfacility=-1";
 
   @TempDir private Path directory;
@@ -79,7 +79,7 @@ class ClientSocketTest {
         "clientstatus; node=198.51.100.254,cn=x; subt=respond-cstatus|cs=offline|result=OK",
         "getparm; pname=deadtime; pvalue=6|result=OK",
         "getparm; pname=nosuch; result=OK",
-        "getparm; pname=hbversion; pvalue=4.0.0|result=OK",
+        "getparm; pname=hbversion; pvalue=5.0.0|result=OK",
         "getparm; x=y; result=badreq|info=EINVAL",
         "getrsc; x=y; rsc_hold=local|result=OK",
         "setfilter; fmask=0; result=badreq|info=EINVAL",

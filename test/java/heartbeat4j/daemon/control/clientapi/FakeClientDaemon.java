@@ -161,7 +161,7 @@ public final class FakeClientDaemon implements ClientListener, ClientApiContext,
 
   @Override
   public Greeting greeting() {
-    return new Greeting("primary", "4.0.0 (heartbeat4j)", 6000, 1000, pacemaker, -1);
+    return new Greeting("primary", "5.0.0 (heartbeat4j)", 6000, 1000, pacemaker, -1);
   }
 
   @Override

@@ -71,15 +71,6 @@ public final class StatusEditor {
 
   /** Assesses the status from its codes and flags, as a daemon does, and reads the result. */
   public StatusDocument document() {
-    JsonObject facts = json.deepCopy();
-    facts.add("problems", new JsonArray());
-    StatusJson.objects(facts, "groups")
-        .forEach(it -> it.add("cluster", StatusBinding.toJson(GroupSummary.UNKNOWN)));
-    return read(StatusJson.write(StatusDocuments.assess(read(facts.toString()))));
-  }
-
-  /** Reads the status like that of a daemon before 4.3.0, whose sentences hold some facts. */
-  public StatusDocument olderDocument() {
     return assess(json.toString());
   }
 
@@ -92,9 +83,11 @@ public final class StatusEditor {
 
   /** Reads an edited status, and assesses it again. */
   public static StatusDocument assess(String text) {
-    JsonObject edited = JsonParser.parseString(text).getAsJsonObject();
-    edited.remove("problems");
-    return read(edited.toString());
+    JsonObject facts = JsonParser.parseString(text).getAsJsonObject();
+    facts.add("problems", new JsonArray());
+    StatusJson.objects(facts, "groups")
+        .forEach(it -> it.add("cluster", StatusBinding.toJson(GroupSummary.UNKNOWN)));
+    return read(StatusJson.write(StatusDocuments.assess(read(facts.toString()))));
   }
 
   private static StatusDocument read(String text) {

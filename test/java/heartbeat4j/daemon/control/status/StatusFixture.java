@@ -76,7 +76,7 @@ public final class StatusFixture {
             differences);
     var daemon =
         StatusDocuments.DaemonState.passive(
-            "4.0.0 (heartbeat4j)", 4711, new TreeMap<>(), new TreeMap<>());
+            "5.0.0 (heartbeat4j)", 4711, new TreeMap<>(), new TreeMap<>());
     return StatusDocuments.of("third", seen, NOW, daemon);
   }
 
@@ -209,7 +209,7 @@ public final class StatusFixture {
 
   private static StatusDocuments.DaemonState daemonState() {
     return new StatusDocuments.DaemonState(
-        "4.0.0 (heartbeat4j)",
+        "5.0.0 (heartbeat4j)",
         4711,
         new TreeMap<>(Map.of("deadtime", "6", "keepalive", "1000ms", "udpport", "694")),
         List.of(

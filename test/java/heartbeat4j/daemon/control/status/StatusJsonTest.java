@@ -39,6 +39,15 @@ class StatusJsonTest {
     assertTrue(read.reason().contains("schema 2"), read.reason());
   }
 
+  @Test
+  void daemonBelowTheVersionFloorIsToBeRestarted() {
+    assertEquals(
+        new StatusJson.Read.Invalid(
+            "the running daemon has version 4.4.0 (heartbeat4j), but this command needs 4.5.0 or"
+                + " later; run ha restart"),
+        StatusJson.read("{\"schema\":1,\"version\":\"4.4.0 (heartbeat4j)\"}"));
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"", "[]", "{}", "{\"schema\":1}", "{\"schema\":\"x\"}", "gibberish {"})
   void malformedDocumentIsInvalid(String text) {

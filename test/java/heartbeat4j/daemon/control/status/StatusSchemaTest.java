@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class StatusSchemaTest {
   private static final String HEAD =
       """
-      {"schema":1,"version":"4.0","pid":7,"self":"alice","state":"active","phase":"stable",
+      {"schema":1,"version":"4.5.0","pid":7,"self":"alice","state":"active","phase":"stable",
       "settled":true,"holdings":"local","failback":"on","generation":3,
       """;
 
@@ -35,7 +35,7 @@ class StatusSchemaTest {
           + """
           "nodes":[{"name":"bob","type":"normal","self":false,"state":"up","generation":4,
           "silentMillis":5,"holdings":"none","links":[{"name":"eth0","state":"up"}],
-          "version":"4.1"},
+          "version":"4.5.0"},
           {"name":"gw","type":"ping","self":false,"state":"ping","generation":0,
           "links":[]}],
           "groups":[{"name":"web","preferred":"alice","claimed":true,"state":"running",
@@ -80,20 +80,17 @@ class StatusSchemaTest {
           """
               .formatted(LEASED);
 
-  private static final String REQUIRED =
+  private static final String SMALLEST =
       HEAD
           + """
           "nodes":[],"groups":[],"pings":"","decisions":[],"parameters":{},"links":[],
+          "helpers":[],"overlaps":[],
+          "condition":{"health":0,"words":"","tiebreaker":"","waits":[],"unheard":{}},
+          "fences":[],"addresses":[],"leases":[],
+          "checks":[],"notified":[],"admin":{"settings":[],"unconfirmed":[],"ignoring":[],
+          "unmanaged":[],"disabled":[],"probing":false,"transitions":[],
+          "transitionsComplete":true},"dropped":{},"ignored":{}}
           """;
-
-  private static final String OLDEST = REQUIRED + "\"dropped\":{},\"ignored\":{}}";
-
-  private static final String NO_SETTINGS =
-      """
-      "checks":[],"notified":[],"admin":{"settings":[],"unconfirmed":[],"ignoring":[],
-      "unmanaged":[],"disabled":[],"probing":false,"transitions":[],
-      "transitionsComplete":true},"dropped":{},"ignored":{}}
-      """;
 
   @Test
   void everyKeyKeepsItsNameAndPosition() {
@@ -105,48 +102,19 @@ class StatusSchemaTest {
   void unknownEnumValueSurvivesARoundTrip(String key) {
     String text = rewritten(FULL).replace(key + "\":\"", key + "\":\"Future_");
 
-    assertEquals(text, rewritten(text));
+    var read = assertInstanceOf(StatusJson.Read.Valid.class, StatusJson.read(text));
+    assertEquals(text, StatusJson.write(read.document()));
   }
 
   @Test
-  void sectionsThatAnOlderDaemonOmitsGetDefaults() {
-    assertRewritten(
-        REQUIRED
-            + """
-            "helpers":[],"overlaps":[],
-            "condition":{"health":0,"words":"","tiebreaker":"","waits":[],"unheard":{}},
-            "fences":[],"addresses":[],"leases":[],
-            """
-            + NO_SETTINGS,
-        OLDEST);
-  }
-
-  @Test
-  void keysThatAnOlderDaemonOmitsGetDefaultsAndUnknownKeysAreIgnored() {
-    assertRewritten(
-        REQUIRED
-            + """
-            "helpers":[],
-            "balancer":{"services":1,"withoutServer":[],"problems":[],"notes":[]},
-            "overlaps":[],
-            "condition":{"health":2,"words":"","tiebreaker":"","waits":[],"unheard":{}},
-            "fences":[],"addresses":[{"address":"a","group":"","on":"","state":"here",
-            "reason":"","attention":false}],"leases":[],
-            """
-            + NO_SETTINGS,
-        REQUIRED
-            + """
-            "balancer":{"services":1},"future":[1],
-            "condition":{"health":2,"words":"","tiebreaker":""},
-            "addresses":[{"address":"a","on":"","state":"here","reason":"",
-            "attention":false}],"dropped":{},"ignored":{}}
-            """);
+  void unknownKeysAreIgnored() {
+    assertRewritten(SMALLEST, SMALLEST.replace("\"pid\":7,", "\"pid\":7,\"future\":[1],"));
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"pid", "self", "settled", "nodes", "parameters", "dropped"})
   void aMissingRequiredKeyIsAnError(String key) {
-    String text = OLDEST.replace('"' + key + "\":", "\"other\":");
+    String text = rewritten(SMALLEST).replace('"' + key + "\":", "\"other\":");
 
     assertInstanceOf(StatusJson.Read.Invalid.class, StatusJson.read(text));
   }
@@ -168,7 +136,7 @@ class StatusSchemaTest {
   @Test
   void documentsMatchTheShippedSchema() {
     StatusSchema.assertValid(rewritten(FULL));
-    StatusSchema.assertValid(rewritten(OLDEST));
+    StatusSchema.assertValid(rewritten(SMALLEST));
     StatusSchema.assertValid(StatusJson.write(StatusFixture.peerDead()));
     StatusSchema.assertValid(StatusJson.write(StatusFixture.observed(List.of("d"))));
   }
@@ -197,8 +165,6 @@ class StatusSchemaTest {
   }
 
   private static String rewritten(String text) {
-    var read = assertInstanceOf(StatusJson.Read.Valid.class, StatusJson.read(text));
-
-    return StatusJson.write(read.document());
+    return StatusJson.write(StatusEditor.assess(text));
   }
 }

@@ -109,7 +109,7 @@ public record PlanInput(
     }
   }
 
-  /** Omits the default, so that the JSON is that of 4.2.0 unless an application is checked. */
+  /** Omits the default, as the daemon of 4.5.0 does. */
   private record MonitorMethodJson() implements JsonSerializer<Monitor.Method> {
     @Override
     public JsonElement serialize(

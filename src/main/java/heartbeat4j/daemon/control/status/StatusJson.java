@@ -4,6 +4,7 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import heartbeat4j.protocol.membership.VersionFloor;
 import heartbeat4j.protocol.model.status.DatabaseStatus;
 import heartbeat4j.protocol.model.status.StatusDocument;
 import heartbeat4j.protocol.model.status.StatusProblem;
@@ -78,13 +79,16 @@ public final class StatusJson {
                 + " version of both";
         return new Read.Invalid(reason.formatted(schema, SCHEMA));
       }
+      String version = json.get("version").getAsString();
+      if (VersionFloor.excludes(version)) {
+        return new Read.Invalid(
+            "the running daemon has version %s, but this command needs %s or later; run ha restart"
+                .formatted(version, VersionFloor.RELEASE));
+      }
       for (JsonObject address : objects(json, "addresses")) {
         if (address.has("lost")) {
           address.add("lease", address.deepCopy());
         }
-      }
-      if (OlderDaemonStatus.lacksAssessment(json)) {
-        return new Read.Valid(OlderDaemonStatus.assess(json));
       }
       objects(json, "problems").forEach(it -> attributeUnknownProblem(it, json.get("self")));
       return new Read.Valid(StatusBinding.toDocument(json));

@@ -6,14 +6,14 @@ import java.util.List;
 
 /**
  * The part of a heartbeat that lets nodes decide correctly when links lose packets or connect only
- * some of the nodes. Earlier releases do not send it.
+ * some of the nodes. Heartbeat 3 does not send it.
  *
  * @param renewing the sender's quorum is about to expire: peers answer without waiting for their
  *     next heartbeat
  * @param rejoined the sender's daemon began this generation after it had released its groups, as
- *     after a stall; 4.2.0 does not report that
+ *     after a stall
  * @param yielding the sender abstains, and will not rely on an abstention of a node whose name
- *     sorts first until that node has acknowledged a later heartbeat; 4.3.0 makes no such promise
+ *     sorts first until that node has acknowledged a later heartbeat
  * @param declaredDead peers that the sender declared dead and may have taken groups from; a peer is
  *     listed until it is back and no group has both as its owner
  * @param holders peers of the sender that may run resources; listed only while haresources differs

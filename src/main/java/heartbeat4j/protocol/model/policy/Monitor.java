@@ -56,7 +56,7 @@ public record Monitor(
   }
 
   public Monitor {
-    // The JSON for ha plan omits the default, as versions before 4.3.0 have no such field.
+    // The JSON for ha plan omits the default.
     method = Objects.requireNonNullElse(method, Method.STATUS);
     check(interval.isPositive(), "%s: interval %s", group, interval);
     check(timeout.isPositive(), "%s: timeout %s", group, timeout);

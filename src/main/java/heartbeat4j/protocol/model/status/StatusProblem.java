@@ -81,6 +81,9 @@ public record StatusProblem(
     NODE_STARTING(
         "node %s has not joined the cluster yet",
         "wait for its startup to finish, or run `ha explain %s`"),
+    /** Critical. Its heartbeats still count, but the guarantees do not hold with it. */
+    NODE_VERSION_UNSUPPORTED(
+        "node %s runs an unsupported version of heartbeat4j", "upgrade heartbeat4j on %s"),
     PING_NODE_DEAD("ping node %s does not reply", "check %s and the route to it"),
     LINK_DEAD(
         "a heartbeat link to %s is dead",

@@ -15,7 +15,6 @@ import heartbeat4j.protocol.model.policy.ProtectionLevel;
 import heartbeat4j.protocol.model.step.MemberState.Activity;
 import heartbeat4j.protocol.model.step.MemberState.PeerProfile;
 import heartbeat4j.protocol.model.step.MemberState.PeerRecord;
-import heartbeat4j.protocol.safety.resourcechange.ConfigChecksums;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
@@ -358,19 +357,13 @@ final class MemberView {
         || (ledger.isChanging() && protectionKeptOnlyByPeer(heartbeat).isPresent());
   }
 
-  /**
-   * An earlier release sends only a checksum, which also covers the order of the nodes. A mismatch
-   * may therefore be harmless, and counts only while this node changes its list.
-   */
+  /** Heartbeat 3 reports no member list. */
   boolean hasDifferentMemberList(MemberHeartbeat heartbeat) {
-    if (heartbeat.memberReport().isPresent()) {
-      return ledger.isRemoved(heartbeat.sender())
-          || !heartbeat.memberReport().get().members().equals(ledger.configuredList());
-    }
     return ledger.isRemoved(heartbeat.sender())
-        || (ledger.isChanging()
-            && !ledger.formerLists().isEmpty()
-            && !ConfigChecksums.haveSameMembers(policy.get(), heartbeat.status().files()));
+        || heartbeat
+            .memberReport()
+            .filter(it -> !it.members().equals(ledger.configuredList()))
+            .isPresent();
   }
 
   /** A protection that the sender's groups rely on, and that this node no longer has. */

@@ -15,12 +15,10 @@ import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Checksums of the settings that must match on all nodes. Comments, line order, the spelling of an
@@ -62,19 +60,10 @@ public final class ConfigChecksums {
       checksums.put(ConfigDigest.MOVES, checksum(policy.moves().advertisedMode().name()));
     }
     if (policy.nodes().size() > 2 && keepsGroupsColocated(policy)) {
-      // Nodes spread groups only while all checksums match. This one stops an earlier release
-      // that would spread every line, and is not reported there as a mismatch.
+      // Nodes spread groups only while all checksums match, and 4.5.0 sends this one too.
       checksums.put("colocation", checksum(policy.moves().name()));
     }
     return checksums;
-  }
-
-  /** Whether a peer's checksums show this node's members in the same order; true if it has none. */
-  public static boolean haveSameMembers(Policy policy, ConfigDigest configDigest) {
-    SortedMap<String, String> own = of(policy);
-    return configDigest.sums().isEmpty()
-        || Stream.of("nodes", "quorum")
-            .allMatch(it -> Objects.equals(own.get(it), configDigest.sums().get(it)));
   }
 
   /** Whether only one of the nodes is configured as a pair, whose lines have other checksums. */
@@ -87,7 +76,7 @@ public final class ConfigChecksums {
     return MOVES.getOrDefault(files.sums().get(ConfigDigest.MOVES), GroupMoves.AS_HEARTBEAT);
   }
 
-  /** Peers of earlier releases hash exactly this text. */
+  /** A peer that runs 4.5.0 hashes exactly this text. */
   private static String canonicalText(Quorum quorum) {
     return "Quorum[required=%s, witnesses=%s]".formatted(quorum.required(), quorum.witnesses())
         + (quorum.selfFence() ? " self_fence" : "");

@@ -57,7 +57,8 @@ final class Abstentions {
    * Whether the peer cannot take a group without this node's vote, although it may yet receive an
    * abstention of this node. If two abstentions cross, only one node may rely on the other's.
    *
-   * @param peerYields the peer follows this rule too; 4.3.0 relies on a timer instead
+   * @param peerYields the peer reports that it follows this rule too, which needs a fence device
+   *     there
    */
   boolean mayRelyOnPeer(boolean peerYields) {
     return peerPostdatesStart && (outstandingUpTo == 0 || (sortsBeforePeer && peerYields));

@@ -1,0 +1,25 @@
+package heartbeat4j.protocol.membership;
+
+import java.lang.module.ModuleDescriptor.Version;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The oldest release of heartbeat4j with which this one cooperates. The status names an older peer,
+ * and commands refuse an older node or daemon. The heartbeats of such a peer still count, because
+ * it would otherwise look dead, and be fenced or have its groups started twice.
+ */
+public final class VersionFloor {
+  public static final String RELEASE = "4.5.0";
+
+  private static final Pattern NUMBER = Pattern.compile("\\d{1,6}(\\.\\d{1,6}){1,2}");
+
+  private VersionFloor() {}
+
+  /** False for Heartbeat 3, for an unknown version, and for a build that has no number. */
+  public static boolean excludes(String version) {
+    Matcher number = NUMBER.matcher(version);
+    return number.lookingAt()
+        && Version.parse(number.group()).compareTo(Version.parse(RELEASE)) < 0;
+  }
+}
