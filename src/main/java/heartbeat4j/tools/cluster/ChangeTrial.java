@@ -9,6 +9,7 @@ import heartbeat4j.tools.agent.DaemonView;
 import heartbeat4j.tools.agent.HostInspection;
 import heartbeat4j.tools.agent.NodeChecks;
 import heartbeat4j.tools.agent.NodeChecks.Evidence;
+import heartbeat4j.tools.remote.NodeException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -74,7 +75,7 @@ final class ChangeTrial {
   void requireNoAddedDatabase(boolean undo) {
     List<String> reasons = addedDatabases().stream().map(it -> describeAdded(it, undo)).toList();
     if (!reasons.isEmpty()) {
-      throw DataNodeCheck.refusal(String.join("\n", reasons));
+      throw NodeException.refusal(String.join("\n", reasons));
     }
   }
 

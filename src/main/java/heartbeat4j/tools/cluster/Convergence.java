@@ -97,11 +97,11 @@ final class Convergence {
   }
 
   /** Waits until the group runs outside maintenance, and all its replicas stream. */
-  void awaitProtectionOf(DatabaseGroup group) {
+  void awaitProtectionOf(String database, String group) {
     await(
         STABLE_POLLS,
         (_, view, _) ->
-            (view.isHealthy(group.database().resource()) && view.isRunning(group.line().group()))
+            (view.isHealthy(database) && view.isRunning(group))
                 ? Stream.empty()
                 : Stream.of("the group must run, and all replicas must stream"),
         "no further server is restarted");

@@ -124,11 +124,7 @@ final class DataNodeCheck {
   /** Reports all findings at once. */
   void refuseIfAny() {
     if (!errors.isEmpty()) {
-      throw refusal(String.join("\n", errors));
+      throw NodeException.refusal(String.join("\n", errors));
     }
-  }
-
-  static NodeException refusal(String reason) {
-    return new NodeException(reason + "\nnothing was changed");
   }
 }

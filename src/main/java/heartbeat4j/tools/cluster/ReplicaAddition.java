@@ -1,5 +1,6 @@
 package heartbeat4j.tools.cluster;
 
+import heartbeat4j.tools.remote.NodeException;
 import java.util.List;
 
 /** Sets up the new or reinstalled data nodes of a database that is already replicated. */
@@ -40,7 +41,7 @@ record ReplicaAddition(
     check.refuseIfAny();
     DataNode primary = all.stream().filter(it -> it.name().equals(owner)).findFirst().orElseThrow();
     if (primary.node().postgresql.readPassword(group.database().resource()).isEmpty()) {
-      throw DataNodeCheck.refusal(
+      throw NodeException.refusal(
           owner + ": it has lost the replication password; restore it from another data node");
     }
     List<DataNode> replicas = all.stream().filter(it -> !it.name().equals(owner)).toList();

@@ -1,6 +1,6 @@
 package heartbeat4j.tools.cluster;
 
-import static heartbeat4j.tools.cluster.DataNodeCheck.refusal;
+import static heartbeat4j.tools.remote.NodeException.refusal;
 import static java.util.stream.Collectors.joining;
 
 import heartbeat4j.config.model.ConfigText;

@@ -6,6 +6,7 @@ import heartbeat4j.tools.agent.DaemonView;
 import heartbeat4j.tools.agent.NodeFile;
 import heartbeat4j.tools.agent.NodeReplication.Line;
 import heartbeat4j.tools.agent.NodeReplication.Stored;
+import heartbeat4j.tools.remote.NodeException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -60,7 +61,7 @@ record ReplicatedDatabases(Coordinator coordinator, List<ClusterNode> nodes) {
       if (newest
           .filter(it -> it.primary().equals(departing) && it.replica().isEmpty())
           .isPresent()) {
-        throw DataNodeCheck.refusal(
+        throw NodeException.refusal(
             ("only %1$s has the newest commits of %2$s; wait until ha replica shows a synchronous"
                     + " replica; if %1$s is lost, run ha replica accept-loss %2$s on another data"
                     + " node")

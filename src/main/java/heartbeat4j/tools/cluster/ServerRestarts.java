@@ -21,7 +21,7 @@ record ServerRestarts(Coordinator coordinator, DatabaseGroup group, List<Cluster
       if (polls == 0) {
         coordinator.print("Waiting until group " + group.name() + " runs outside maintenance");
       } else if (polls == POLLS_MAX) {
-        throw DataNodeCheck.refusal(
+        throw NodeException.refusal(
             "the group must run for a restart; see ha status, or omit --restart");
       }
       coordinator.pause();
@@ -93,6 +93,7 @@ record ServerRestarts(Coordinator coordinator, DatabaseGroup group, List<Cluster
   }
 
   private void awaitProtection() {
-    new Convergence(coordinator, nodes).awaitProtectionOf(group);
+    new Convergence(coordinator, nodes)
+        .awaitProtectionOf(group.database().resource(), group.line().group());
   }
 }

@@ -25,6 +25,11 @@ public final class NodeException extends RuntimeException {
     this.kind = kind;
   }
 
+  /** A command refuses before it has changed anything. */
+  public static NodeException refusal(String reason) {
+    return new NodeException(reason + "\nnothing was changed");
+  }
+
   public Kind kind() {
     return kind;
   }
