@@ -155,11 +155,10 @@ class ArchitectureTest {
       tools.agent                     protocol.* linux.* config.diagnostics config.* \
                                       daemon.control.* daemon.config daemon.health daemon.resource \
                                       tools.common tools.remote
-      tools.cluster                   protocol.* linux linux.state linux.database \
-                                      config.diagnostics config.* \
+      tools.cluster                   protocol.* linux linux.state config.diagnostics config.* \
                                       daemon.control.* tools.*
-      tools.replica                   protocol.* linux config.diagnostics config.* \
-                                      daemon.control.* tools.*
+      tools.replica                   protocol.* linux linux.database.* config.diagnostics \
+                                      config.* daemon.control.* tools.*
       tools                           protocol.model.status linux daemon.control.* daemon.config \
                                       daemon.resource daemon daemon.observer daemon.runtime \
                                       tools.*

@@ -40,6 +40,7 @@ final class ClassPreloader {
           "heartbeat4j/tools/cluster/",
           "heartbeat4j/tools/demo/",
           "heartbeat4j/tools/plan/",
+          "heartbeat4j/tools/replica/",
           "heartbeat4j/tools/report/",
           "heartbeat4j/protocol/plan/",
           "heartbeat4j/tools/migrate/");

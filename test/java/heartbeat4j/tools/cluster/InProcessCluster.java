@@ -49,8 +49,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Nodes with real files, locks and validation, but with mock daemons and connections. */
-final class InProcessCluster {
-  static final String VIP = "198.51.100.100";
+public final class InProcessCluster {
+  public static final String VIP = "198.51.100.100";
 
   private static final Set<String> CHANGES =
       Set.of(
@@ -82,40 +82,40 @@ final class InProcessCluster {
           "createDirectories");
 
   final Map<String, Host> hosts = new TreeMap<>();
-  final StringWriter output = new StringWriter();
+  public final StringWriter output = new StringWriter();
 
   /** Starts, stops and reloads, such as "start bob". */
-  final List<String> events = new ArrayList<>();
+  public final List<String> events = new ArrayList<>();
 
-  Runnable confirmation = () -> {};
+  public Runnable confirmation = () -> {};
   UnaryOperator<Connector> decorator = UnaryOperator.identity();
 
   /** Runs after each call that changes a node, before the caller has the reply. */
   Runnable afterChange = () -> {};
 
   /** These nodes answer {@link #callsUntilLoss} calls, and carry out the next without an answer. */
-  Set<String> losing = Set.of();
+  public Set<String> losing = Set.of();
 
-  int callsUntilLoss;
-  GroupStatus groupState = GroupStatus.RUNNING;
+  public int callsUntilLoss;
+  public GroupStatus groupState = GroupStatus.RUNNING;
   List<DaemonView.MonitorResult> monitorResults = List.of();
-  boolean replicates = true;
-  List<String> recordProblems = List.of();
+  public boolean replicates = true;
+  public List<String> recordProblems = List.of();
   private boolean querying;
   private final Path root;
 
-  InProcessCluster(Path root) {
+  public InProcessCluster(Path root) {
     this.root = root;
     List.of("alice", "bob", "carol").forEach(this::addHost);
   }
 
-  Host addHost(String name) {
+  public Host addHost(String name) {
     Host host = new Host(root.resolve(name), name, "198.51.100." + (5 + hosts.size()));
     hosts.put(name, host);
     return host;
   }
 
-  Host host(String name) {
+  public Host host(String name) {
     return hosts.get(name);
   }
 
@@ -128,7 +128,7 @@ final class InProcessCluster {
         nodes, List.of(), InitialFiles.Vip.parse(VIP).orElseThrow(), List.of(resources));
   }
 
-  void run(String local, Consumer<Coordinator> command) {
+  public void run(String local, Consumer<Coordinator> command) {
     Connector connector =
         new Connector() {
           @Override
@@ -203,7 +203,7 @@ final class InProcessCluster {
   }
 
   /** Sets up a running cluster, faster than ha init does. */
-  void startWith(List<String> nodes) {
+  public void startWith(List<String> nodes) {
     List<NodeNetwork> networks = nodes.stream().map(it -> host(it).network()).toList();
     var files = files(nodes).of(networks.getFirst(), networks, InitialFiles.newKeys());
     for (String node : nodes) {
@@ -231,24 +231,24 @@ final class InProcessCluster {
                     assertTrue(receiver.keys().contains(sender.signingKey()), output::toString)));
   }
 
-  List<Host> running() {
+  public List<Host> running() {
     return hosts.values().stream().filter(it -> !it.loaded.isEmpty()).toList();
   }
 
   /** A node whose daemon only remembers the files that it has loaded. */
-  final class Host implements NodeControl, UdpProbe {
-    final String name;
-    final RuntimePaths paths;
+  public final class Host implements NodeControl, UdpProbe {
+    public final String name;
+    public final RuntimePaths paths;
     final MockInspection inspection = new MockInspection();
-    final MockPostgresql postgresql = new MockPostgresql(this, events);
-    String address;
+    public final MockPostgresql postgresql = new MockPostgresql(this, events);
+    public String address;
     boolean refusesLogin;
     boolean ignoresReloads;
     boolean off;
-    boolean runsVersion42;
+    public boolean runsVersion42;
     String failingRequest = "";
     boolean reportsOutdated;
-    boolean awaitsRestart;
+    public boolean awaitsRestart;
 
     /** Set by a test that has restored its files; cleared by a reload. */
     boolean hasOldKey;
@@ -262,7 +262,7 @@ final class InProcessCluster {
     private final List<String> packets = new ArrayList<>();
 
     /** Empty while the daemon is stopped. */
-    Map<String, String> loaded = Map.of();
+    public Map<String, String> loaded = Map.of();
 
     /** What its daemon has last read about the applied changes. */
     LoadedChange loadedChange;
@@ -297,28 +297,28 @@ final class InProcessCluster {
       return new LocalNodeFiles(paths).read(List.of(file)).get(file);
     }
 
-    String read(String file) {
+    public String read(String file) {
       return file(file).text();
     }
 
-    void write(String file, String mode, String text) {
+    public void write(String file, String mode, String text) {
       edited |= file.equals("authkeys");
       new FileStore(paths.configuration()).replace(Map.of(file, NodeFile.of(text, mode)));
     }
 
-    void append(String file, String line) {
+    public void append(String file, String line) {
       write(file, file(file).mode(), read(file) + line + "\n");
     }
 
-    void replace(String file, String from, String to) {
+    public void replace(String file, String from, String to) {
       write(file, file(file).mode(), read(file).replace(from, to));
     }
 
-    Map<String, String> onDisk() {
+    public Map<String, String> onDisk() {
       return ClusterNode.THREE_FILES.stream().collect(Collectors.toMap(it -> it, this::read));
     }
 
-    void powerOff() {
+    public void powerOff() {
       loaded = Map.of();
       off = true;
     }

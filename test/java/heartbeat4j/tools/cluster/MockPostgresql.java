@@ -14,30 +14,30 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** A PostgreSQL cluster that, by default, is as the package leaves it: running and without data. */
-final class MockPostgresql implements NodePostgresql {
-  static final LogPosition POSITION = new LogPosition(1, 0x3000148);
-  static final String DATA_DIRECTORY = "/var/lib/postgresql/15/main";
-  static final long DATA_BYTES = 10L << 30;
+public final class MockPostgresql implements NodePostgresql {
+  public static final LogPosition POSITION = new LogPosition(1, 0x3000148);
+  public static final String DATA_DIRECTORY = "/var/lib/postgresql/15/main";
+  public static final long DATA_BYTES = 10L << 30;
 
-  boolean installed = true;
-  boolean configured = true;
-  boolean running = true;
-  Data data = Data.PRIMARY;
+  public boolean installed = true;
+  public boolean configured = true;
+  public boolean running = true;
+  public Data data = Data.PRIMARY;
   Optional<String> copiedSystemId = Optional.empty();
-  boolean hasUserData;
-  String logParent = "";
-  long freeBytes = 2 * DATA_BYTES;
-  String architecture = "amd64";
-  List<String> conflicts = List.of();
-  List<String> missingPaths = List.of();
-  Optional<String> password = Optional.empty();
+  public boolean hasUserData;
+  public String logParent = "";
+  public long freeBytes = 2 * DATA_BYTES;
+  public String architecture = "amd64";
+  public List<String> conflicts = List.of();
+  public List<String> missingPaths = List.of();
+  public Optional<String> password = Optional.empty();
   Optional<String> upstream = Optional.empty();
-  final Map<String, NodeFile> settings = new TreeMap<>();
+  public final Map<String, NodeFile> settings = new TreeMap<>();
 
   /** A copy ends at the poll with this number. */
-  int copyPolls = 1;
+  public int copyPolls = 1;
 
-  Runnable duringCopy = () -> {};
+  public Runnable duringCopy = () -> {};
   private int polls;
   private boolean restarted;
   private final InProcessCluster.Host host;
@@ -50,11 +50,11 @@ final class MockPostgresql implements NodePostgresql {
     append("pg_hba.conf", "local   all   postgres   peer");
   }
 
-  void append(String file, String line) {
+  public void append(String file, String line) {
     settings.put(file, NodeFile.of(read(file) + line + "\n", "rw-r-----"));
   }
 
-  String read(String file) {
+  public String read(String file) {
     return settings.getOrDefault(file, NodeFile.MISSING).text();
   }
 

@@ -42,7 +42,7 @@ public final class ApplyCommand extends ClusterCommand {
   private boolean propagate;
 
   @Override
-  void run(Coordinator coordinator) {
+  protected void run(Coordinator coordinator) {
     yes |= propagate;
     Set<Mode> modes = EnumSet.noneOf(Mode.class);
     Map.of(

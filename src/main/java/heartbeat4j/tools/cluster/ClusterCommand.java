@@ -30,7 +30,7 @@ import picocli.CommandLine.Spec;
       "1:failed or declined; the message names the node and the cause",
       "2:invalid arguments"
     })
-abstract class ClusterCommand implements Callable<Integer> {
+public abstract class ClusterCommand implements Callable<Integer> {
   /** See {@link CommandProgress#CommandProgress}. */
   private static final Duration SIGNAL_WAIT_MAX = Duration.ofSeconds(1);
 
@@ -42,7 +42,7 @@ abstract class ClusterCommand implements Callable<Integer> {
       description = "Do not ask first; required without a terminal.")
   boolean yes;
 
-  abstract void run(Coordinator coordinator);
+  protected abstract void run(Coordinator coordinator);
 
   @Override
   public Integer call() {
@@ -121,7 +121,7 @@ abstract class ClusterCommand implements Callable<Integer> {
     return ConfigText.lowerCase(text);
   }
 
-  ParameterException usageError(String message) {
+  public ParameterException usageError(String message) {
     return new ParameterException(spec.commandLine(), message);
   }
 }

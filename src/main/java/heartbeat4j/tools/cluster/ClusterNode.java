@@ -31,26 +31,26 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
 /** One node during a command: its services, its files, and the files that it is to get. */
-final class ClusterNode {
+public final class ClusterNode {
   static final List<String> THREE_FILES =
       List.of(ConfigFiles.HA_CF, ConfigFiles.HARESOURCES, ConfigFiles.AUTHKEYS);
 
-  final String name;
-  final NodeFiles files;
-  final NodeControl control;
+  public final String name;
+  public final NodeFiles files;
+  public final NodeControl control;
   final NodeNetwork network;
   final UdpProbe probe;
   final HostInspection inspection;
-  final NodeChecks checks;
-  final NodeReplication replication;
-  final NodePostgresql postgresql;
-  final NodeSettings settings;
+  public final NodeChecks checks;
+  public final NodeReplication replication;
+  public final NodePostgresql postgresql;
+  public final NodeSettings settings;
   private final Session session;
 
   /** The files before the present step, to which a rollback returns. */
-  final Map<String, NodeFile> present = new TreeMap<>();
+  public final Map<String, NodeFile> present = new TreeMap<>();
 
-  final Map<String, NodeFile> wanted = new TreeMap<>();
+  public final Map<String, NodeFile> wanted = new TreeMap<>();
 
   /** By file name, the permissions for directories that are created above it. */
   final Map<String, List<NodeDirectory>> wantedDirectories = new TreeMap<>();
@@ -62,12 +62,12 @@ final class ClusterNode {
   Optional<AppliedFiles> applied = Optional.empty();
 
   /** The three files that its running daemon has loaded; empty if they are unknown. */
-  Map<String, NodeFile> loaded = Map.of();
+  public Map<String, NodeFile> loaded = Map.of();
 
   private boolean reloaded;
 
   /** The daemon when the node was locked; empty if it was not running. */
-  Optional<DaemonView> daemon = Optional.empty();
+  public Optional<DaemonView> daemon = Optional.empty();
 
   /** The links of the wanted files, once they are validated. */
   List<NodeLink> links = List.of();
@@ -94,7 +94,7 @@ final class ClusterNode {
     }
   }
 
-  boolean isBefore(String release) {
+  public boolean isBefore(String release) {
     return session.isBefore(release);
   }
 
@@ -165,7 +165,7 @@ final class ClusterNode {
   }
 
   /** Compares the three files. */
-  boolean hasTextsOf(Map<String, NodeFile> others) {
+  public boolean hasTextsOf(Map<String, NodeFile> others) {
     return THREE_FILES.stream()
         .allMatch(it -> others.containsKey(it) && others.get(it).text().equals(presentText(it)));
   }
@@ -189,12 +189,12 @@ final class ClusterNode {
     return present.get(file).text();
   }
 
-  void edit(String file, UnaryOperator<String> change) {
+  public void edit(String file, UnaryOperator<String> change) {
     NodeFile before = wanted.get(file);
     wanted.put(file, before.withText(change.apply(before.text())));
   }
 
-  List<String> changedFiles() {
+  public List<String> changedFiles() {
     return wanted.keySet().stream().filter(it -> !wanted.get(it).equals(present.get(it))).toList();
   }
 
@@ -205,11 +205,11 @@ final class ClusterNode {
         .toList();
   }
 
-  HaCommands.Output ha(String... arguments) {
+  public HaCommands.Output ha(String... arguments) {
     return session.service(HaCommands.class).run(List.of(arguments));
   }
 
-  NodeException failure(String cause) {
+  public NodeException failure(String cause) {
     return new NodeException(name + ": " + cause);
   }
 }

@@ -12,8 +12,8 @@ import java.util.Set;
 import java.util.StringJoiner;
 
 /** Gives all nodes the same configuration, for {@code ha apply}. */
-record ConfigDistribution(Coordinator coordinator, Set<Mode> modes) {
-  enum Mode {
+public record ConfigDistribution(Coordinator coordinator, Set<Mode> modes) {
+  public enum Mode {
     DRY_RUN,
     FORCE,
     /** Copy only ha.cf and authkeys. */
@@ -22,11 +22,11 @@ record ConfigDistribution(Coordinator coordinator, Set<Mode> modes) {
     UNDO
   }
 
-  ConfigDistribution(Coordinator coordinator, Mode... modes) {
+  public ConfigDistribution(Coordinator coordinator, Mode... modes) {
     this(coordinator, Set.of(modes));
   }
 
-  void run() {
+  public void run() {
     ReachedMembers reached = new ReachedMembers(coordinator);
     reached.connect(coordinator.members());
     reached.connectToPeersOfPeers();

@@ -16,7 +16,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /** One node's files, from which those of the other nodes are derived. */
-final class ConfigSource {
+public final class ConfigSource {
   private final Coordinator coordinator;
   private final ClusterNode source;
   private final Set<String> names;
@@ -41,7 +41,7 @@ final class ConfigSource {
   }
 
   /** This node's three files and those that they name. */
-  static ConfigSource all(Coordinator coordinator) {
+  public static ConfigSource all(Coordinator coordinator) {
     return of(coordinator, coordinator.local(), allNames(coordinator.local()));
   }
 
@@ -51,7 +51,7 @@ final class ConfigSource {
   }
 
   /** Sets the wanted files of the members, unless that would replace newer files or split them. */
-  void offerTo(List<ClusterNode> members) {
+  public void offerTo(List<ClusterNode> members) {
     offerToPeers(members);
     for (ClusterNode peer : members) {
       if (source.hasMissedChangeOf(peer) && !peer.changedFiles().isEmpty()) {
@@ -123,7 +123,7 @@ final class ConfigSource {
   }
 
   /** Refuses a member list that differs from a daemon's in more than the names that may change. */
-  static void requireSameMembers(
+  public static void requireSameMembers(
       List<ClusterNode> nodes, List<String> members, Set<String> changing) {
     for (ClusterNode node : nodes) {
       List<String> loaded = node.daemon.map(DaemonView::members).orElse(members);

@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /** Waits until the daemons show that a change has taken effect. */
-final class Convergence {
+public final class Convergence {
   /** The wait fails after a minute in which no group was starting or stopping. */
   private static final int IDLE_POLLS_MAX = 120;
 
@@ -32,7 +32,7 @@ final class Convergence {
   private final Set<String> excused = new HashSet<>();
 
   /** Creates a wait for these nodes, whose daemons must be running. */
-  Convergence(Coordinator coordinator, List<ClusterNode> nodes) {
+  public Convergence(Coordinator coordinator, List<ClusterNode> nodes) {
     this.coordinator = coordinator;
     this.nodes = nodes;
   }
@@ -69,7 +69,7 @@ final class Convergence {
     printStatus();
   }
 
-  void awaitRunningGroups() {
+  public void awaitRunningGroups() {
     coordinator.print("Waiting until the nodes agree and the groups run");
     requireContactWithStartedNodes();
     await(
@@ -84,7 +84,7 @@ final class Convergence {
   }
 
   /** Waits until the groups run and a failover would lose no commit; prints the status. */
-  void awaitReplicationOf(String database) {
+  public void awaitReplicationOf(String database) {
     coordinator.print("Waiting until a failover would lose no commit");
     await(
         STABLE_POLLS,
@@ -97,7 +97,7 @@ final class Convergence {
   }
 
   /** Waits until the group runs outside maintenance, and all its replicas stream. */
-  void awaitProtectionOf(String database, String group) {
+  public void awaitProtectionOf(String database, String group) {
     await(
         STABLE_POLLS,
         (_, view, _) ->

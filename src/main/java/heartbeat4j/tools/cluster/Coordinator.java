@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** The context of one cluster-wide command: its sessions and locks, and the operator's terminal. */
-final class Coordinator implements AutoCloseable {
+public final class Coordinator implements AutoCloseable {
   static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
   /** Enough for the sessions of an interrupted command to end; then the command is refused. */
@@ -51,11 +51,11 @@ final class Coordinator implements AutoCloseable {
     source = connector.localNode();
   }
 
-  String localName() {
+  public String localName() {
     return connector.localNode();
   }
 
-  void setSource(ClusterNode node, boolean holdsEdit) {
+  public void setSource(ClusterNode node, boolean holdsEdit) {
     source = node.name;
     sourceHoldsEdit = holdsEdit;
   }
@@ -74,7 +74,7 @@ final class Coordinator implements AutoCloseable {
     return sourceHoldsEdit && isSource(node);
   }
 
-  ClusterNode local() {
+  public ClusterNode local() {
     return connect(connector.localNode());
   }
 
@@ -82,7 +82,7 @@ final class Coordinator implements AutoCloseable {
     return node.name.equals(connector.localNode());
   }
 
-  ClusterNode connect(String name) {
+  public ClusterNode connect(String name) {
     return nodes.computeIfAbsent(
         name,
         _ -> {
@@ -103,7 +103,7 @@ final class Coordinator implements AutoCloseable {
   }
 
   /** The members in this node's ha.cf. */
-  List<String> members() {
+  public List<String> members() {
     ClusterNode local = local();
     local.present.putAll(local.files.read(ClusterNode.THREE_FILES));
     List<String> members = HaCfText.of(local.presentText(ConfigFiles.HA_CF)).members();
@@ -117,7 +117,7 @@ final class Coordinator implements AutoCloseable {
   }
 
   /** Connects to the nodes and locks them by name, so that one of two commands gets all locks. */
-  List<ClusterNode> lockAll(Collection<String> names) {
+  public List<ClusterNode> lockAll(Collection<String> names) {
     ReachedMembers reached = new ReachedMembers(this);
     reached.connect(List.copyOf(names));
     Map<String, NodeException> failures = reached.failuresAmong(names);
@@ -157,15 +157,15 @@ final class Coordinator implements AutoCloseable {
     risks.forEach(it -> print("warning: " + it));
   }
 
-  void confirm() {
+  public void confirm() {
     confirmation.run();
   }
 
-  void pause() {
+  public void pause() {
     pause.run();
   }
 
-  void print(String text) {
+  public void print(String text) {
     out.println(text.stripTrailing());
     out.flush();
   }

@@ -12,7 +12,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /** Describes the change of one file, without showing secrets. */
-final class FileDiff {
+public final class FileDiff {
   private FileDiff() {}
 
   static String describe(String name, NodeFile before, NodeFile after) {
@@ -40,7 +40,7 @@ final class FileDiff {
   }
 
   /** The lines that differ between two versions of any file, each after a line break. */
-  static String describeLines(List<String> before, List<String> after) {
+  public static String describeLines(List<String> before, List<String> after) {
     UnaryOperator<String> display =
         line -> ConfigText.printable(DiffMasker.mask(ConfigFormat.OTHER, line, List.of()));
     return changedLines(before, after, display).stream()

@@ -62,7 +62,7 @@ public final class InitCommand extends ClusterCommand {
   private boolean force;
 
   @Override
-  void run(Coordinator coordinator) {
+  protected void run(Coordinator coordinator) {
     InitialFiles files =
         new InitialFiles(
             nodes.stream().map(this::nodeName).toList(),

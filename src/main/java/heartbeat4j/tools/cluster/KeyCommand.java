@@ -17,7 +17,7 @@ public final class KeyCommand {
       })
   static final class Rotate extends ClusterCommand {
     @Override
-    void run(Coordinator coordinator) {
+    protected void run(Coordinator coordinator) {
       new KeyRotation(coordinator).run();
     }
   }

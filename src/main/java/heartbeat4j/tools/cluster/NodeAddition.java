@@ -13,8 +13,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /** Adds a node or a witness, in the order that the ownership protocol requires. */
-record NodeAddition(Coordinator coordinator, String name, boolean witness, boolean force) {
-  void run() {
+public record NodeAddition(Coordinator coordinator, String name, boolean witness, boolean force) {
+  public void run() {
     List<String> names =
         Stream.concat(coordinator.members().stream(), Stream.of(name)).distinct().toList();
     List<ClusterNode> nodes = coordinator.lockAll(names);

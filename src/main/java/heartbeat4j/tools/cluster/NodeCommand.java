@@ -33,7 +33,7 @@ public final class NodeCommand {
     private boolean force;
 
     @Override
-    void run(Coordinator coordinator) {
+    protected void run(Coordinator coordinator) {
       new NodeAddition(coordinator, nodeName(name), witness, force).run();
     }
   }
@@ -57,7 +57,7 @@ public final class NodeCommand {
     private boolean force;
 
     @Override
-    void run(Coordinator coordinator) {
+    protected void run(Coordinator coordinator) {
       new NodeRemoval(coordinator, nodeName(name), force).run();
     }
   }
@@ -89,7 +89,7 @@ public final class NodeCommand {
     private boolean force;
 
     @Override
-    void run(Coordinator coordinator) {
+    protected void run(Coordinator coordinator) {
       new NodeReplacement(coordinator, nodeName(oldName), nodeName(newName), force).run();
     }
   }

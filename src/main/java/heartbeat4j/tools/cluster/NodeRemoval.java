@@ -19,8 +19,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** Removes a member: stops it, waits for the takeover, and only then changes the member list. */
-record NodeRemoval(Coordinator coordinator, String name, boolean force) {
-  void run() {
+public record NodeRemoval(Coordinator coordinator, String name, boolean force) {
+  public void run() {
     List<String> names = coordinator.members().stream().filter(it -> !it.equals(name)).toList();
     if (names.isEmpty()) {
       throw new NodeException(name + " is the only member; stop heartbeat instead");

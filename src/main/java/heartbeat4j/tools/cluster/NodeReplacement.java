@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * between would either be too short for a witness or {@code self_fence}, or need the vote of the
  * untried host to keep the groups running.
  */
-final class NodeReplacement {
+public final class NodeReplacement {
   private final Coordinator coordinator;
   private final String oldName;
   private final String newName;
@@ -45,7 +45,7 @@ final class NodeReplacement {
     }
   }
 
-  NodeReplacement(Coordinator coordinator, String oldName, String newName, boolean force) {
+  public NodeReplacement(Coordinator coordinator, String oldName, String newName, boolean force) {
     this.coordinator = coordinator;
     this.oldName = oldName;
     this.newName = newName;
@@ -53,7 +53,7 @@ final class NodeReplacement {
     removal = new NodeRemoval(coordinator, oldName, force);
   }
 
-  void run() {
+  public void run() {
     List<String> names = futureMembers();
     List<String> witnesses =
         HaCfText.of(coordinator.local().presentText(ConfigFiles.HA_CF)).namesOf(Directive.WITNESS);

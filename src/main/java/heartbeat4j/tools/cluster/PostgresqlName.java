@@ -6,12 +6,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** A PostgreSQL cluster in Debian's layout, in the spellings that the commands need. */
-record PostgresqlName(int version, String cluster) {
+public record PostgresqlName(int version, String cluster) {
   private static final Pattern NAME =
       Pattern.compile("(?:(?:primary::)?postgresql::)?([1-9]\\d{0,2})/(\\w[\\w.-]*)");
 
   /** Accepts the resource, also without {@code primary::} or {@code primary::postgresql::}. */
-  static Optional<PostgresqlName> parse(String text) {
+  public static Optional<PostgresqlName> parse(String text) {
     Matcher name = NAME.matcher(text);
     return name.matches()
         ? Optional.of(new PostgresqlName(Integer.parseInt(name.group(1)), name.group(2)))
@@ -19,15 +19,15 @@ record PostgresqlName(int version, String cluster) {
   }
 
   /** Empty for a resource of haresources that is no database. */
-  static Optional<PostgresqlName> ofResource(String text) {
+  public static Optional<PostgresqlName> ofResource(String text) {
     return parse(text).filter(it -> it.resource().equals(text));
   }
 
-  String resource() {
+  public String resource() {
     return "primary::" + argument();
   }
 
-  String initCommand() {
+  public String initCommand() {
     return "ha replica init " + argument();
   }
 
@@ -35,17 +35,17 @@ record PostgresqlName(int version, String cluster) {
     return "postgresql::" + instance();
   }
 
-  String instance() {
+  public String instance() {
     return version + "/" + cluster;
   }
 
   /** The command line of one of Debian's programs, such as {@code pg_ctlcluster}. */
-  String command(String program) {
+  public String command(String program) {
     return program + " " + version + " " + cluster;
   }
 
   /** Whether this other resource starts the same server: its unit, or that of all clusters. */
-  boolean isStartedBy(Resource other) {
+  public boolean isStartedBy(Resource other) {
     String unit = other.script().replaceFirst("\\.service$", "");
     return unit.equals("postgresql") || unit.equals("postgresql@" + version + "-" + cluster);
   }

@@ -17,12 +17,12 @@ import java.util.Optional;
  *
  * @param nodes the members that stay
  */
-record ReplicatedDatabases(Coordinator coordinator, List<ClusterNode> nodes) {
+public record ReplicatedDatabases(Coordinator coordinator, List<ClusterNode> nodes) {
   /** The wait for the record ends after a minute, with a warning. */
   private static final int POLLS_MAX = 120;
 
   /** The databases in the haresources among these files. */
-  static List<PostgresqlName> namedIn(Map<String, NodeFile> files) {
+  public static List<PostgresqlName> namedIn(Map<String, NodeFile> files) {
     String text = files.getOrDefault(ConfigFiles.HARESOURCES, NodeFile.MISSING).text();
     return UnrelatedEdits.groupLines(text).stream()
         .flatMap(it -> ConfigText.splitWords(it).stream())
@@ -71,7 +71,7 @@ record ReplicatedDatabases(Coordinator coordinator, List<ClusterNode> nodes) {
   }
 
   /** The newest record of the nodes, if their copies are a majority of its voters. */
-  Optional<Stored> findRecordInForce(PostgresqlName database) {
+  public Optional<Stored> findRecordInForce(PostgresqlName database) {
     List<Stored> copies =
         nodes.stream()
             .flatMap(it -> it.replication.readRecord(database.resource()).stream())

@@ -18,7 +18,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** Takes nodes from their present to their wanted files: validates, copies and reloads. */
-final class Rollout {
+public final class Rollout {
   /** For two minutes, a reload is repeated if it must wait for a group; then it has failed. */
   private static final int RELOAD_POLLS_MAX = 240;
 
@@ -31,13 +31,13 @@ final class Rollout {
   private final List<ClusterNode> reloaded = new ArrayList<>();
   private final List<ClusterNode> started = new ArrayList<>();
 
-  Rollout(Coordinator coordinator, List<ClusterNode> nodes) {
+  public Rollout(Coordinator coordinator, List<ClusterNode> nodes) {
     this.coordinator = coordinator;
     this.nodes = nodes;
     recorder = new ChangeRecorder(coordinator, nodes);
   }
 
-  void printDifferences() {
+  public void printDifferences() {
     for (ClusterNode node : nodes) {
       for (String name : node.changedFiles()) {
         coordinator.print(
@@ -98,7 +98,7 @@ final class Rollout {
   }
 
   /** Copies the files and reloads the daemons. If a node refuses, all return to their files. */
-  void run() {
+  public void run() {
     runWithStartOf(List.of());
   }
 

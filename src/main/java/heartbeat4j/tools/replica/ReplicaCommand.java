@@ -2,8 +2,6 @@ package heartbeat4j.tools.replica;
 
 import heartbeat4j.daemon.control.ControlClient;
 import heartbeat4j.daemon.control.RuntimePaths;
-import heartbeat4j.tools.cluster.ReplicaApplyCommand;
-import heartbeat4j.tools.cluster.ReplicaInitCommand;
 import heartbeat4j.tools.common.Terminal;
 import heartbeat4j.tools.status.DatabaseView;
 import java.util.concurrent.Callable;

@@ -1,4 +1,4 @@
-package heartbeat4j.tools.cluster;
+package heartbeat4j.tools.replica;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -16,8 +16,16 @@ import heartbeat4j.protocol.replication.model.StoredCopy;
 import heartbeat4j.protocol.replication.model.Voters;
 import heartbeat4j.tools.agent.LocalNodeReplication;
 import heartbeat4j.tools.agent.NodeReplication;
+import heartbeat4j.tools.cluster.ConfigDistribution;
 import heartbeat4j.tools.cluster.ConfigDistribution.Mode;
+import heartbeat4j.tools.cluster.Coordinator;
+import heartbeat4j.tools.cluster.InProcessCluster;
 import heartbeat4j.tools.cluster.InProcessCluster.Host;
+import heartbeat4j.tools.cluster.MockPostgresql;
+import heartbeat4j.tools.cluster.NodeAddition;
+import heartbeat4j.tools.cluster.NodeRemoval;
+import heartbeat4j.tools.cluster.NodeReplacement;
+import heartbeat4j.tools.cluster.PostgresqlName;
 import heartbeat4j.tools.remote.NodeException;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,4 +1,4 @@
-package heartbeat4j.tools.cluster;
+package heartbeat4j.tools.replica;
 
 import static heartbeat4j.tools.remote.NodeException.refusal;
 
@@ -6,6 +6,11 @@ import heartbeat4j.linux.database.PostgresqlSetup;
 import heartbeat4j.tools.agent.DaemonView;
 import heartbeat4j.tools.agent.NodeFile;
 import heartbeat4j.tools.agent.NodeReplication;
+import heartbeat4j.tools.cluster.ClusterNode;
+import heartbeat4j.tools.cluster.ConfigSource;
+import heartbeat4j.tools.cluster.Coordinator;
+import heartbeat4j.tools.cluster.PostgresqlName;
+import heartbeat4j.tools.cluster.ReplicatedDatabases;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,9 +1,10 @@
-package heartbeat4j.tools.cluster;
+package heartbeat4j.tools.replica;
 
 import heartbeat4j.linux.database.PostgresqlSetup;
 import heartbeat4j.protocol.model.status.DatabaseStatus;
 import heartbeat4j.protocol.replication.model.DatabaseState.Data;
 import heartbeat4j.tools.agent.NodeFile;
+import heartbeat4j.tools.cluster.Coordinator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;

@@ -1,4 +1,4 @@
-package heartbeat4j.tools.cluster;
+package heartbeat4j.tools.replica;
 
 import heartbeat4j.linux.database.PostgresqlSetup;
 import heartbeat4j.linux.database.SettingsChange;

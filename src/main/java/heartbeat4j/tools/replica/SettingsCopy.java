@@ -1,4 +1,4 @@
-package heartbeat4j.tools.cluster;
+package heartbeat4j.tools.replica;
 
 import static java.util.stream.Collectors.joining;
 
@@ -6,6 +6,7 @@ import heartbeat4j.linux.database.PostgresqlSetup;
 import heartbeat4j.linux.database.SettingsChange;
 import heartbeat4j.tools.agent.NodeFile;
 import heartbeat4j.tools.agent.NodeSettings.Shared;
+import heartbeat4j.tools.cluster.FileDiff;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -1,4 +1,4 @@
-package heartbeat4j.tools.cluster;
+package heartbeat4j.tools.replica;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;

@@ -1,4 +1,4 @@
-package heartbeat4j.tools.cluster;
+package heartbeat4j.tools.replica;
 
 import static heartbeat4j.tools.remote.NodeException.refusal;
 import static java.util.stream.Collectors.joining;
@@ -9,6 +9,8 @@ import heartbeat4j.tools.agent.NodeFile;
 import heartbeat4j.tools.agent.NodeReplication.Stored;
 import heartbeat4j.tools.agent.NodeSettings.Managed;
 import heartbeat4j.tools.agent.NodeSettings.Shared;
+import heartbeat4j.tools.cluster.ClusterNode;
+import heartbeat4j.tools.cluster.Coordinator;
 import heartbeat4j.tools.remote.NodeException;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,4 +1,4 @@
-package heartbeat4j.tools.cluster;
+package heartbeat4j.tools.replica;
 
 import static heartbeat4j.tools.remote.NodeException.refusal;
 
@@ -7,6 +7,12 @@ import heartbeat4j.config.model.DatabaseResource;
 import heartbeat4j.protocol.replication.model.DatabaseState.Data;
 import heartbeat4j.protocol.replication.model.DriverOperation;
 import heartbeat4j.tools.agent.NodeReplication;
+import heartbeat4j.tools.cluster.ClusterNode;
+import heartbeat4j.tools.cluster.ConfigSource;
+import heartbeat4j.tools.cluster.Convergence;
+import heartbeat4j.tools.cluster.Coordinator;
+import heartbeat4j.tools.cluster.ReplicatedDatabases;
+import heartbeat4j.tools.cluster.Rollout;
 import heartbeat4j.tools.remote.HaCommands;
 import heartbeat4j.tools.remote.NodeException;
 import java.security.SecureRandom;

@@ -1,4 +1,4 @@
-package heartbeat4j.tools.cluster;
+package heartbeat4j.tools.replica;
 
 import static heartbeat4j.tools.remote.NodeException.refusal;
 
@@ -12,6 +12,8 @@ import heartbeat4j.protocol.model.status.OpenEnum;
 import heartbeat4j.tools.agent.DaemonView;
 import heartbeat4j.tools.agent.NodeReplication.Layout;
 import heartbeat4j.tools.agent.NodeReplication.Line;
+import heartbeat4j.tools.cluster.ClusterNode;
+import heartbeat4j.tools.cluster.PostgresqlName;
 import heartbeat4j.tools.status.DatabaseView;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,5 +1,7 @@
-package heartbeat4j.tools.cluster;
+package heartbeat4j.tools.replica;
 
+import heartbeat4j.tools.cluster.ClusterCommand;
+import heartbeat4j.tools.cluster.Coordinator;
 import heartbeat4j.tools.common.CompletionPlaceholders;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -14,7 +16,7 @@ import picocli.CommandLine.Parameters;
           + " first, validates the files on every node, and reloads the servers. A file with the"
           + " word local in its name, such as conf.d/local.conf, stays on its host."
     })
-public final class ReplicaApplyCommand extends ClusterCommand {
+final class ReplicaApplyCommand extends ClusterCommand {
   @Parameters(
       arity = "0..1",
       paramLabel = "NAME",
@@ -31,7 +33,7 @@ public final class ReplicaApplyCommand extends ClusterCommand {
   private boolean dryRun;
 
   @Override
-  void run(Coordinator coordinator) {
+  protected void run(Coordinator coordinator) {
     DatabaseGroup group = DatabaseGroup.find(coordinator.local().replication.layout(), name);
     new ReplicaApply(coordinator, group, restart, dryRun).run();
   }

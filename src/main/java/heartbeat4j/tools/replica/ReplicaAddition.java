@@ -1,5 +1,8 @@
-package heartbeat4j.tools.cluster;
+package heartbeat4j.tools.replica;
 
+import heartbeat4j.tools.cluster.ClusterNode;
+import heartbeat4j.tools.cluster.Convergence;
+import heartbeat4j.tools.cluster.Coordinator;
 import heartbeat4j.tools.remote.NodeException;
 import java.util.List;
 

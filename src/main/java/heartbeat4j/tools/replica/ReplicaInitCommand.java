@@ -1,6 +1,9 @@
-package heartbeat4j.tools.cluster;
+package heartbeat4j.tools.replica;
 
 import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.tools.cluster.ClusterCommand;
+import heartbeat4j.tools.cluster.Coordinator;
+import heartbeat4j.tools.cluster.PostgresqlName;
 import heartbeat4j.tools.common.CompletionPlaceholders;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -16,7 +19,7 @@ import picocli.CommandLine.Parameters;
           + " other nodes are renamed, never deleted. For a database that is already replicated,"
           + " it sets up the nodes that are new or reinstalled."
     })
-public final class ReplicaInitCommand extends ClusterCommand {
+final class ReplicaInitCommand extends ClusterCommand {
   @Parameters(
       paramLabel = "DATABASE",
       description = "The version and name that pg_lsclusters shows, as in postgresql::15/main.")
@@ -33,7 +36,7 @@ public final class ReplicaInitCommand extends ClusterCommand {
   private boolean dryRun;
 
   @Override
-  void run(Coordinator coordinator) {
+  protected void run(Coordinator coordinator) {
     PostgresqlName name =
         PostgresqlName.parse(database)
             .orElseThrow(
