@@ -61,10 +61,8 @@ class TidyTest {
           // The directives of configuration files.
           + " AccessRules ClusterFiles KeepalivedImport ServerPoolReader"
           // Fixed markers in a file, a stream or a field, which writer and reader share.
-          + " CreationCheck Heartbeat3Notes KeyRotation PeerVersion ProcessTransport ScriptText"
-          + " PsqlSession ResourceAdapters SecretValues StrayChecks"
-          // The wording of earlier versions.
-          + " OlderNodeReplies";
+          + " CreationCheck Heartbeat3Notes HistoryService KeyRotation ProcessTransport ScriptText"
+          + " PsqlSession ResourceAdapters SecretValues StrayChecks";
 
   private static final List<Source> SOURCES = new ArrayList<>();
 

@@ -52,22 +52,21 @@ class LocalServicesTest {
     }
   }
 
-  /** The fake daemon also refuses to give its version, and so counts as an older one. */
   @ParameterizedTest
-  @CsvSource({"busy, true, true", "no, false, false", "repeat the reload afterwards, false, true"})
-  void refusalIsTemporaryByItsFlagOrAnOlderDaemonsWording(
-      String reason, boolean flag, boolean temporary, @TempDir Path run) throws IOException {
+  @CsvSource({"busy, true", "repeat the reload afterwards, false"})
+  void refusalIsTemporaryByItsFlag(String reason, boolean temporary, @TempDir Path run)
+      throws IOException {
     RuntimePaths paths = RuntimePaths.of(Map.of("HA_RUN_DIR", run.toString()));
     NodeControl control = new LocalNodeControl(paths);
 
     try (FakeDaemon _ =
-            FakeDaemon.answering(paths.controlSocket(), new ControlAnswer.Refused(reason, flag));
+            FakeDaemon.answering(
+                paths.controlSocket(), new ControlAnswer.Refused(reason, temporary));
         Session session =
             Session.inProcess("bob", new Services().with(NodeControl.class, control))) {
       NodeControl remote = session.service(NodeControl.class);
 
       assertEquals(Optional.of(new ControlResult.Refused(reason, temporary)), remote.tryReload());
-      assertEquals(Optional.of(reason), remote.reload());
     }
   }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.daemon.control.ControlResult;
+import heartbeat4j.daemon.control.Version;
 import heartbeat4j.protocol.model.message.ChangeSummary;
 import heartbeat4j.protocol.model.status.GroupStatus;
 import heartbeat4j.protocol.model.step.LoadedChange;
@@ -21,6 +22,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -48,13 +50,10 @@ class ApplyTest {
     carol = cluster.host("carol");
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void temporarilyRefusedReloadIsRepeated(boolean version42) {
+  @Test
+  void temporarilyRefusedReloadIsRepeated() {
     createPair(false);
-    bob.runsVersion42 = version42;
-    bob.refusals.add(
-        new ControlResult.Refused(version42 ? "busy; repeat the reload afterwards" : "busy", true));
+    bob.refusals.add(new ControlResult.Refused("busy", true));
     alice.append("haresources", LINE);
 
     apply(alice);
@@ -62,11 +61,9 @@ class ApplyTest {
     assertLoaded(alice.onDisk(), alice, bob);
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void missingScriptIsReportedOnce(boolean version42) {
+  @Test
+  void missingScriptIsReportedOnce() {
     createPair(false);
-    bob.runsVersion42 = version42;
     alice.append("haresources", LINE + " ngnix");
 
     apply(alice, Mode.FORCE);
@@ -142,7 +139,7 @@ class ApplyTest {
       alice.powerOff();
       alice.boot();
     } else {
-      alice.reload();
+      alice.tryReload();
     }
     alice.append("ha.cf", "script_timeout 10m");
 
@@ -159,7 +156,7 @@ class ApplyTest {
     createPair(false);
     bob.powerOff();
     alice.append("ha.cf", "udpport 695");
-    alice.reload();
+    alice.tryReload();
     alice.append("ha.cf", "script_timeout 10m");
 
     apply(alice, Mode.SKIP_OFFLINE);
@@ -411,7 +408,7 @@ class ApplyTest {
   void reloadedEditOfTheMembersIsNoRepair() {
     createPair(true);
     alice.append("ha.cf", "node carol");
-    alice.reload();
+    alice.tryReload();
 
     assertRefused("ha node add carol", alice);
   }
@@ -439,7 +436,7 @@ class ApplyTest {
     createPair(fromInit);
     alice.append("ha.cf", "metrics 198.51.100.5:9694");
     bob.append("ha.cf", "metrics 198.51.100.6:9999");
-    List.of(alice, bob).forEach(Host::reload);
+    List.of(alice, bob).forEach(Host::tryReload);
     Map<String, String> onAlice = alice.onDisk();
     Map<String, String> onBob = bob.onDisk();
     alice.write("resource.d/web", "rwxr-xr-x", "#!/bin/sh\nexit 1\n");
@@ -466,7 +463,7 @@ class ApplyTest {
     for (Host host : List.of(alice, bob)) {
       host.write("resource.d/web", "rwxr-xr-x", "#!/bin/sh\n");
       host.append("haresources", "bob web");
-      host.reload();
+      host.tryReload();
     }
     if (recorded) {
       apply(bob);
@@ -543,38 +540,57 @@ class ApplyTest {
     assertLoaded(old, alice, bob);
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void changeThatInvolvedVersion42IsUndone(boolean byVersion42) {
+  /** Version 4.2.0 stored backups, but no record of a change. */
+  @Test
+  void changeWithoutARecordIsUndoneFromTheBackups() {
     createPair(false);
     Map<String, String> old = alice.onDisk();
-    alice.runsVersion42 = byVersion42;
-    bob.runsVersion42 = true;
     alice.append("haresources", LINE);
     apply(alice);
-    alice.runsVersion42 = false;
-    bob.runsVersion42 = !byVersion42;
+    cluster.run(
+        "alice",
+        it -> it.lockAll(it.members()).forEach(node -> node.files.remember(Optional.empty())));
 
     apply(alice, Mode.UNDO);
 
     assertLoaded(old, alice, bob);
+    assertTrue(output().contains("has backed up at"), this::output);
+  }
+
+  @Test
+  void nodeBelowTheVersionFloorIsRefusedEvenWithForceAndWithoutItsDaemon() {
+    createPair(false);
+    alice.append("haresources", LINE);
+    bob.version = "4.4.0 (heartbeat4j)";
+    String refusal =
+        "bob: it has version 4.4.0 (heartbeat4j), but version %s needs 4.5.0 or later"
+            .formatted(Version.text());
+
+    assertRefused(refusal, alice, Mode.FORCE);
+    bob.disableAndStop();
+    assertRefused(refusal, alice, Mode.FORCE);
+  }
+
+  @Test
+  void nodeAtTheVersionFloorGetsTheChange() {
+    createPair(false);
+    alice.append("haresources", LINE);
+    bob.version = "4.5.0 (heartbeat4j)";
+
+    apply(alice);
+
+    assertLoaded(alice.onDisk(), alice, bob);
   }
 
   // ---- privacy and output ----
 
   @ParameterizedTest
-  @CsvSource({
-    "false, false, rwx------, rwxr-xr-x",
-    "true, false, rwxr-xr-x, rwx------",
-    "false, true, rwxr-xr-x, rwx------"
-  })
-  void copyIsAsPrivateAsItsOriginal(
-      boolean directoryExists, boolean version42, String directoryMode, String fileMode)
+  @CsvSource({"false, rwx------, rwxr-xr-x", "true, rwxr-xr-x, rwx------"})
+  void copyIsAsPrivateAsItsOriginal(boolean directoryExists, String directoryMode, String fileMode)
       throws IOException {
     // Otherwise the private temporary directory would protect both files.
     Files.setPosixFilePermissions(root, PosixFilePermissions.fromString("rwxr-xr-x"));
     createPair(true);
-    bob.runsVersion42 = version42;
     if (directoryExists) {
       bob.write("private/other", "rw-r--r--", "");
     }

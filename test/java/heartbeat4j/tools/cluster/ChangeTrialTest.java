@@ -128,16 +128,6 @@ class ChangeTrialTest {
     assertPrinted("was not tried, because its group is stopped");
   }
 
-  @Test
-  void ownerWithAnOlderVersionCannotTryTheCheck() {
-    alice.runsVersion42 = true;
-    bob.append("ha.cf", FAILING);
-
-    apply(bob);
-
-    assertPrinted("alice has a version before 4.4.0, so the change is not tried there");
-  }
-
   @ParameterizedTest
   @ValueSource(strings = {"history", "compare", "service"})
   void guardThatCannotRunFailsTheCommandEvenIfForced(String request) {

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.config.model.Directive;
 import heartbeat4j.tools.agent.HostInspection.Service;
 import heartbeat4j.tools.common.FreshInstallation;
 import heartbeat4j.tools.remote.NodeException;
@@ -73,15 +72,6 @@ class ClusterCreationTest {
     cluster.run("alice", init(false, "job", "web::a", "Delay::1"));
 
     assertContains(bob.read("ha.cf"), "\ngroup_name web web\n");
-  }
-
-  @Test
-  void groupGetsNoLabelThatAnOlderNodeWouldReject() {
-    bob.runsVersion42 = true;
-
-    cluster.run("alice", init(false, "web"));
-
-    assertEquals(List.of(), HaCfText.of(alice.read("ha.cf")).namesOf(Directive.GROUP_NAME));
   }
 
   @Test
@@ -154,14 +144,14 @@ class ClusterCreationTest {
   }
 
   @Test
-  void nodeWithoutTheInspectionServiceIsAWarning() {
-    bob.runsVersion42 = true;
+  void nodeBelowTheVersionFloorIsRefused() {
+    bob.version = "4.4.0 (heartbeat4j)";
 
-    cluster.run("alice", init(false, "web"));
+    NodeException refusal =
+        assertThrows(NodeException.class, () -> cluster.run("alice", init(true, "web")));
 
-    assertContains(
-        cluster.output.toString(), "bob has a version before 4.3.0, so it was not inspected");
-    assertEquals(List.of(alice, bob), cluster.running());
+    assertContains(refusal.getMessage(), "bob: it has version 4.4.0");
+    assertEquals(List.of(), cluster.running());
   }
 
   @Test

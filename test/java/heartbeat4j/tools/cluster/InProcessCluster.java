@@ -64,23 +64,6 @@ public final class InProcessCluster {
           "startCopy",
           "createRecord");
 
-  private static final Set<String> ADDED_AFTER_42 =
-      Set.of(
-          "compare",
-          "service",
-          "ownerOf",
-          "startObstacles",
-          "runsInstalledVersion",
-          "directives",
-          "tryReload",
-          "removalObstacle",
-          "history",
-          "remember",
-          "lastBackup",
-          "preview",
-          "directoriesAbove",
-          "createDirectories");
-
   final Map<String, Host> hosts = new TreeMap<>();
   public final StringWriter output = new StringWriter();
 
@@ -172,12 +155,11 @@ public final class InProcessCluster {
                         0, it.equals(List.of("status")) ? ("status of " + node) : ""));
     return new Session(
         node,
-        host(node).runsVersion42 ? "4.2.0 (heartbeat4j)" : Version.text(),
+        host(node).version,
         call -> {
           String method =
               JsonParser.parseString(call).getAsJsonObject().get("method").getAsString();
-          if (method.equals(host(node).failingRequest)
-              || (host(node).runsVersion42 && ADDED_AFTER_42.contains(method))) {
+          if (method.equals(host(node).failingRequest)) {
             return services.answer(call.replace(method, "unknown"));
           }
           boolean changes = CHANGES.contains(method);
@@ -245,7 +227,7 @@ public final class InProcessCluster {
     boolean refusesLogin;
     boolean ignoresReloads;
     boolean off;
-    public boolean runsVersion42;
+    public String version = Version.text();
     String failingRequest = "";
     boolean reportsOutdated;
     public boolean awaitsRestart;

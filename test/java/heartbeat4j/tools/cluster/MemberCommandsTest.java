@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What {@code ha node} and {@code ha key rotate} refuse, discard, and report after a signal. */
 class MemberCommandsTest {
@@ -70,7 +71,7 @@ class MemberCommandsTest {
     cluster.run("alice", this::addCarol);
     alice.append("ha.cf", "debug 1");
     assertRefused("+ debug 1", this::removeCarol);
-    alice.reload();
+    alice.tryReload();
     assertRefused("bob: its ha.cf differs from that of alice", this::removeCarol);
 
     cluster.run("alice", it -> new NodeRemoval(it, "carol", true).run());
@@ -104,9 +105,22 @@ class MemberCommandsTest {
     cluster.confirmation = () -> carol.removalObstacle = Optional.of("alice would stop");
     assertRefused("if carol stopped, alice would stop", this::removeCarol);
 
-    carol.runsVersion42 = true;
+    cluster.confirmation = () -> {};
+    carol.removalObstacle = Optional.empty();
     bob.firewalled = true;
     assertRefused("bob receives no heartbeats from alice", this::removeCarol);
+  }
+
+  @Test
+  void nodeBelowTheVersionFloorIsNeitherAddedNorRemovedAsDead() {
+    carol.version = "4.4.0 (heartbeat4j)";
+    assertRefused("carol: it has version 4.4.0", this::addCarol);
+
+    carol.version = "4.5.0 (heartbeat4j)";
+    cluster.run("alice", this::addCarol);
+    carol.disableAndStop();
+    carol.version = "4.4.0 (heartbeat4j)";
+    assertRefused("carol: it has version 4.4.0", this::removeCarol);
   }
 
   @Test
@@ -135,11 +149,9 @@ class MemberCommandsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"carol dave, false", "carol dave, true", "alice carol erin, false"})
-  void newNodeDiscardsTheStateOfItsFormerCluster(String members, boolean runsVersion42)
-      throws IOException {
+  @ValueSource(strings = {"carol dave", "alice carol erin"})
+  void newNodeDiscardsTheStateOfItsFormerCluster(String members) throws IOException {
     storeState(carol, members);
-    carol.runsVersion42 = runsVersion42;
 
     cluster.run("alice", this::addCarol);
 

@@ -205,7 +205,7 @@ class NodeReplacementTest {
   void pairWhoseNodesListOnlyEachOthersDeviceDoesNotLoseItsFencing() {
     run(it -> new NodeRemoval(it, "carol", false).run());
     alice.append("ha.cf", "fence_agent bob /bin/true plug=2");
-    alice.reload();
+    alice.tryReload();
     bob.powerOff();
 
     assertRefused("line for bob, but none for dave", replace("bob", "dave"));

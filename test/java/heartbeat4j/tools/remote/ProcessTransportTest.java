@@ -3,6 +3,7 @@ package heartbeat4j.tools.remote;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import heartbeat4j.protocol.membership.VersionFloor;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -33,15 +34,15 @@ class ProcessTransportTest {
   @ParameterizedTest
   @CsvSource({
     "4.2.0,true",
-    "4.3.1,true",
-    "4.4.0,false",
+    "4.4.9,true",
+    "4.5.0,false",
     "4.10.0,false",
     "5.0.0,false",
     "development,false"
   })
   void greetingTellsWhetherTheNodeIsOlder(String version, boolean older) {
     try (Session session = open("echo 'ha serve 1: " + version + " (heartbeat4j)'; read call")) {
-      assertEquals(older, session.isBefore("4.4.0"));
+      assertEquals(older, VersionFloor.excludes(session.version()));
     }
   }
 

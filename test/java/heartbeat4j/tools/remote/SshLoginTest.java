@@ -55,8 +55,8 @@ class SshLoginTest {
             + " check that \"ssh admin@bob\"",
         "255|Host key verification failed.|verify its host key",
         "255|Permission denied|without sudo",
-        "2|Unmatched argument|older than 4.2.0",
-        "127|ha is not installed|4.2.0 or later",
+        "2|Unmatched argument|4.5.0 or later",
+        "127|ha is not installed|4.5.0 or later",
         "1|sudo: a password is required|NOPASSWD",
         "1|sudo: sorry, you must have a tty to run sudo|!requiretty",
         "1|sudo: unable to resolve host bob|exit code 1"

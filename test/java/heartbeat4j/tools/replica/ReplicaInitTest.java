@@ -164,8 +164,9 @@ class ReplicaInitTest {
   void memberThatIsNotReadyIsRefused() {
     carol.awaitsRestart = true;
     assertRefused("carol: its daemon is not of the installed version");
-    carol.runsVersion42 = true;
-    assertRefused("carol: it has a version before 4.4.0");
+    carol.version = "4.4.0 (heartbeat4j)";
+    assertRefused("carol: it has version 4.4.0");
+    carol.version = "4.5.0 (heartbeat4j)";
     carol.loaded = Map.of();
     assertRefused("no heartbeats from carol");
     carol.powerOff();

@@ -28,11 +28,11 @@ import java.util.stream.Stream;
  *
  * @param silentMillis for each active peer, the time since its last heartbeat
  * @param differences how the nodes or the resources differ from the loaded files
- * @param outdated whether this node knows that it has missed a change; false before 4.4.0
+ * @param outdated whether this node knows that it has missed a change
  * @param busy whether a group is starting or stopping
  * @param problems all problems of {@code ha status}, each with its remedy
- * @param monitors the monitored resources; null from a node before 4.4.0
- * @param maintenance whether the cluster, a node or a group is in maintenance; false before 4.4.0
+ * @param monitors the monitored resources
+ * @param maintenance whether the cluster, a node or a group is in maintenance
  */
 public record DaemonView(
     List<String> members,
@@ -54,11 +54,6 @@ public record DaemonView(
           Code.DATA_RESTORED,
           Code.RECORD_INCOMPLETE,
           Code.COMMITS_WAITING);
-
-  public DaemonView {
-    // A node before 4.4.0 sends none.
-    databases = databases == null ? List.of() : databases;
-  }
 
   /**
    * A replicated database.

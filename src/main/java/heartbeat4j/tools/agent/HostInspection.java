@@ -4,7 +4,7 @@ import heartbeat4j.tools.remote.Reachability;
 import java.util.List;
 import java.util.Optional;
 
-/** Examines a host and its network, and changes nothing. Nodes offer it since version 4.3.0. */
+/** Examines a host and its network, and changes nothing. */
 public interface HostInspection {
   /**
    * The state of a resource before the cluster manages it.

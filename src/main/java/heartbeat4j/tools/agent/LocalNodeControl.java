@@ -61,11 +61,7 @@ public record LocalNodeControl(RuntimePaths paths) implements NodeControl {
   public Optional<ControlResult.Refused> tryReload() {
     return switch (send(new ControlRequest.Reload())) {
       case ControlResult.Answered _, ControlResult.NotRunning _ -> Optional.empty();
-      case ControlResult.Refused refusal ->
-          Optional.of(
-              refusal.temporary() || runsInstalledVersion()
-                  ? refusal
-                  : OlderNodeReplies.reloadRefusal(refusal.reason()));
+      case ControlResult.Refused refusal -> Optional.of(refusal);
       case ControlResult.Hung hung -> throw unconfirmedReload(hung);
       case ControlResult.Failed failed -> throw unconfirmedReload(failed);
       case ControlResult.Unanswered failure ->

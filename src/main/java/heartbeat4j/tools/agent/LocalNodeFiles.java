@@ -48,9 +48,6 @@ public final class LocalNodeFiles implements NodeFiles, Closeable {
   private final LoadedFiles loaded;
   private Optional<FileChannel> lock = Optional.empty();
 
-  /** Set by {@link #history}, which version 4.2.0 never calls. */
-  private boolean callerKeepsHistory;
-
   /** Set by {@link #preview}, so that only its own session deletes the directory. */
   private boolean hasPreview;
 
@@ -253,8 +250,6 @@ public final class LocalNodeFiles implements NodeFiles, Closeable {
     if (!store.read(ConfigFiles.HA_CF).exists()) {
       applied.delete();
       deleteTree(loaded.directory());
-    } else if (!changed.isEmpty() && !callerKeepsHistory) {
-      applied.delete();
     }
     try {
       Files.writeString(workspace.resolve(INSTALLED), "");
@@ -283,7 +278,6 @@ public final class LocalNodeFiles implements NodeFiles, Closeable {
 
   @Override
   public FileHistory history() {
-    callerKeepsHistory = true;
     Map<String, NodeFile> copies = readExisting(loaded.directory(), LoadedFiles.NAMES);
     return new FileHistory(
         applied.read(),

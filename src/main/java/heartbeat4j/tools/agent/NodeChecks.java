@@ -6,7 +6,7 @@ import java.util.Optional;
 
 /**
  * Compares proposed files with those that a node's daemon has loaded, and tries their checks. The
- * caller must hold the node's lock. Nodes offer it since version 4.4.0.
+ * caller must hold the node's lock.
  */
 public interface NodeChecks {
   /**

@@ -9,12 +9,12 @@ import java.util.Optional;
 public interface NodeControl {
   NodeNetwork network();
 
-  /** The ha.cf directives that the node accepts. Unknown before 4.4.0. */
+  /** The ha.cf directives that the node accepts. */
   default List<String> directives() {
     return Directive.keywords();
   }
 
-  /** False if the daemon was started before an upgrade. Unknown before 4.4.0. */
+  /** False if the daemon was started before an upgrade. */
   boolean runsInstalledVersion();
 
   /** Empty if heartbeat is not running. */
@@ -23,12 +23,7 @@ public interface NodeControl {
   /** Returns why the daemon has refused, if it has. Without an answer, it is unreachable. */
   Optional<ControlResult.Refused> tryReload();
 
-  /** Takes the place of {@link #tryReload} in a session with 4.2.0. */
-  default Optional<String> reload() {
-    return tryReload().map(ControlResult.Refused::reason);
-  }
-
-  /** Why the other nodes could not run the groups without this one. Unknown to 4.2.0. */
+  /** Why the other nodes could not run the groups without this one. */
   Optional<String> removalObstacle();
 
   /** Starts heartbeat unless it runs. Returns whether it will also start at boot. */

@@ -12,7 +12,7 @@ public interface NodeFiles {
    *
    * @param errors why the daemon would not start or reload
    * @param missing what the node lacks to start a resource, unless its daemon lacks that already
-   * @param warningsAboutMissing the warnings that repeat one of these; null from 4.2.0
+   * @param warningsAboutMissing the warnings that repeat one of these
    * @param loaded false if a reload would change the daemon's nodes, groups or timing
    */
   record Validation(
@@ -58,8 +58,6 @@ public interface NodeFiles {
 
   /** Replaces files, and keeps a backup. It refuses if the present texts are not the expected. */
   void install(Map<String, NodeFile> expected, Map<String, NodeFile> files);
-
-  // Version 4.2.0 has none of the following methods.
 
   /** A caller that reads the history must keep it up to date, with {@link #remember}. */
   FileHistory history();

@@ -8,7 +8,7 @@ import java.util.Optional;
 
 /**
  * Prepares and copies a node's PostgreSQL cluster, which is named by its resource in haresources.
- * The caller must hold the node's lock. Nodes offer it since version 4.4.0.
+ * The caller must hold the node's lock.
  */
 public interface NodePostgresql {
   /**

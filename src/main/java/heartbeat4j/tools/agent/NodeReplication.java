@@ -7,7 +7,6 @@ import java.util.Optional;
 
 /**
  * A node's groups and its replication records. A database is named by its resource in haresources.
- * Nodes offer it since version 4.4.0.
  */
 public interface NodeReplication {
   /** What the node's files on disk define. */

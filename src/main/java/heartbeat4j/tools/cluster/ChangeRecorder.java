@@ -52,7 +52,7 @@ final class ChangeRecorder {
             .filter(_ -> !OfflineMembers.areAllOutdated(nodes))
             .orElseGet(() -> newChange(undo));
     nodes.stream()
-        .filter(it -> it.keepsHistory && !it.lastChange().equals(Optional.of(change)))
+        .filter(it -> !it.lastChange().equals(Optional.of(change)))
         .filter(it -> !staysOutdated(it))
         .sorted(Comparator.comparing(it -> !coordinator.isSource(it)))
         .forEach(
@@ -127,9 +127,7 @@ final class ChangeRecorder {
         coordinator.localName(),
         TIME.format(OffsetDateTime.now(ZoneId.systemDefault())),
         undo,
-        HaCfText.of(filesAfter(nodes.getFirst()).get(ConfigFiles.HA_CF).text()).members().stream()
-            .filter(name -> nodes.stream().allMatch(it -> it.keepsHistory || !it.name.equals(name)))
-            .toList());
+        HaCfText.of(filesAfter(nodes.getFirst()).get(ConfigFiles.HA_CF).text()).members());
   }
 
   private static Map<String, NodeFile> filesAfter(ClusterNode node) {

@@ -22,7 +22,7 @@ final class ChangeTrial {
   private final Coordinator coordinator;
   private final List<ClusterNode> nodes;
 
-  /** Of the nodes whose daemon runs, without those that have a version before 4.4.0. */
+  /** Of the nodes whose daemon runs. */
   private final Map<ClusterNode, NodeChecks.Changes> changes = new LinkedHashMap<>();
 
   private final List<String> risks = new ArrayList<>();
@@ -36,8 +36,7 @@ final class ChangeTrial {
   List<String> run() {
     List<String> edited = nodes.stream().flatMap(it -> it.changedFiles().stream()).toList();
     for (ClusterNode node : nodes) {
-      if (node.daemon.isPresent()
-          && !coordinator.excuses(node, "4.4.0", "the change is not tried there")) {
+      if (node.daemon.isPresent()) {
         changes.put(node, node.checks.compare(node.wanted, edited));
       }
     }
@@ -96,7 +95,7 @@ final class ChangeTrial {
             .flatMap(this::placementOf)
             .map(DaemonView.Placed::nodes)
             .orElseGet(() -> added.owners().stream().limit(1).toList());
-    StartCheck check = new StartCheck(coordinator);
+    StartCheck check = new StartCheck();
     for (ClusterNode node : nodes) {
       if (added.owners().contains(node.name)) {
         check.checkServices(node, owners.contains(node.name), List.of(added.resource()));

@@ -94,7 +94,7 @@ record ClusterCreation(Coordinator coordinator, InitialFiles files, boolean forc
 
   /** Only writes the files. A node whose interface has another name gets an ha.cf.NODE. */
   void writeTo(Path directory, NodeNetwork local, HostInspection localInspection) {
-    StartCheck check = new StartCheck(coordinator);
+    StartCheck check = new StartCheck();
     // Without a session, because only writing the files must not need sudo.
     if (files.nodes().contains(local.name())) {
       check.checkServices(local.name(), localInspection, false, files.resources());
@@ -140,7 +140,6 @@ record ClusterCreation(Coordinator coordinator, InitialFiles files, boolean forc
   private NodeNetwork queryOrGuess(String name, NodeNetwork local, StartCheck check) {
     try {
       ClusterNode node = coordinator.connect(name);
-      check.checkLabelSupport(node);
       if (files.nodes().contains(name)) {
         check.checkServices(node, files.resources());
       }

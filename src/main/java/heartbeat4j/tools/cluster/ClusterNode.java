@@ -2,7 +2,8 @@ package heartbeat4j.tools.cluster;
 
 import heartbeat4j.config.ConfigFiles;
 import heartbeat4j.config.model.ConfigText;
-import heartbeat4j.daemon.control.ControlResult;
+import heartbeat4j.daemon.control.Version;
+import heartbeat4j.protocol.membership.VersionFloor;
 import heartbeat4j.tools.agent.AppliedFiles;
 import heartbeat4j.tools.agent.DaemonView;
 import heartbeat4j.tools.agent.FileHistory;
@@ -17,7 +18,6 @@ import heartbeat4j.tools.agent.NodeNetwork;
 import heartbeat4j.tools.agent.NodePostgresql;
 import heartbeat4j.tools.agent.NodeReplication;
 import heartbeat4j.tools.agent.NodeSettings;
-import heartbeat4j.tools.agent.OlderNodeReplies;
 import heartbeat4j.tools.agent.UdpProbe;
 import heartbeat4j.tools.remote.HaCommands;
 import heartbeat4j.tools.remote.NodeException;
@@ -55,9 +55,6 @@ public final class ClusterNode {
   /** By file name, the permissions for directories that are created above it. */
   final Map<String, List<NodeDirectory>> wantedDirectories = new TreeMap<>();
 
-  /** False for version 4.2.0, and until the node is locked. */
-  boolean keepsHistory;
-
   /** The last cluster-wide change in which the node took part. */
   Optional<AppliedFiles> applied = Optional.empty();
 
@@ -94,17 +91,22 @@ public final class ClusterNode {
     }
   }
 
-  public boolean isBefore(String release) {
-    return session.isBefore(release);
+  void requireSupportedVersion() {
+    if (VersionFloor.excludes(session.version())) {
+      throw NodeException.refusal(
+          ("%s: it has version %s, but version %s needs %s or later on every node; upgrade"
+                  + " heartbeat4j there")
+              .formatted(
+                  name,
+                  ConfigText.printable(session.version()),
+                  Version.text(),
+                  VersionFloor.RELEASE));
+    }
   }
 
   /** Call after {@link #daemon} is set. */
   void readHistory() {
-    if (isBefore("4.3.0")) {
-      return;
-    }
     FileHistory history = files.history();
-    keepsHistory = true;
     applied = history.applied();
     loaded = daemon.isPresent() ? history.loaded() : Map.of();
     reloaded = history.reloaded();
@@ -116,17 +118,6 @@ public final class ClusterNode {
     if (!unread.isEmpty()) {
       present.putAll(files.read(unread));
     }
-  }
-
-  /** Empty for version 4.2.0. */
-  List<NodeDirectory> directoriesAbove(String file, List<NodeDirectory> templates) {
-    return keepsHistory ? files.directoriesAbove(file, templates) : List.of();
-  }
-
-  Optional<ControlResult.Refused> tryReload() {
-    return keepsHistory
-        ? control.tryReload()
-        : control.reload().map(OlderNodeReplies::reloadRefusal);
   }
 
   Optional<AppliedFiles.Change> lastChange() {
@@ -141,7 +132,7 @@ public final class ClusterNode {
             change ->
                 lastChange()
                     .map(it -> change.earlier().contains(it.id()))
-                    .orElse(keepsHistory && change.recipients().contains(name)))
+                    .orElse(change.recipients().contains(name)))
         .isPresent();
   }
 

@@ -40,7 +40,6 @@ final class ClusterState {
   private final Path directory;
   private final Map<String, NodeFile> files = new TreeMap<>();
 
-  /** Reads the files, with requests that version 4.2.0 has too. */
   ClusterState(ClusterNode node) {
     this.node = node;
     directory = Path.of(node.files.backupDirectory()).getParent().getParent();

@@ -65,7 +65,7 @@ final class CommandProgress implements Connector {
     return switch (method.getName()) {
       case "install" ->
           describeInstallation(node, (Map<?, ?>) arguments[0], (Map<?, ?>) arguments[1]);
-      case "reload", "tryReload" -> Optional.of(new Change(node, "reloaded", false));
+      case "tryReload" -> Optional.of(new Change(node, "reloaded", false));
       case "enableAndStart" -> Optional.of(new Change(node, "started heartbeat", false));
       case "disableAndStop" ->
           Optional.of(new Change(node, "stopped and disabled heartbeat", false));

@@ -10,11 +10,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /** The context of one cluster-wide command: its sessions and locks, and the operator's terminal. */
 public final class Coordinator implements AutoCloseable {
@@ -28,7 +26,6 @@ public final class Coordinator implements AutoCloseable {
   private final Runnable confirmation;
   private final Runnable pause;
   private final List<Session> sessions = new ArrayList<>();
-  private final Set<String> excuses = new HashSet<>();
   private final Map<String, ClusterNode> nodes = new HashMap<>();
 
   /** The node whose files the others get; {@code ha apply} may choose another than this one. */
@@ -92,16 +89,6 @@ public final class Coordinator implements AutoCloseable {
         });
   }
 
-  /** Whether the node is too old for a guard. If so, warns once of this consequence. */
-  boolean excuses(ClusterNode node, String since, String consequence) {
-    String notice =
-        "warning: %s has a version before %s, so %s".formatted(node.name, since, consequence);
-    if (node.isBefore(since) && excuses.add(notice)) {
-      print(notice);
-    }
-    return node.isBefore(since);
-  }
-
   /** The members in this node's ha.cf. */
   public List<String> members() {
     ClusterNode local = local();
@@ -127,8 +114,12 @@ public final class Coordinator implements AutoCloseable {
     return reached.all();
   }
 
-  /** Locks the node, and then reads its three files and its status. */
+  /**
+   * Locks the node, and then reads its three files and its status. A node below the version floor
+   * is refused here and not when connecting, where a failure lets it count as absent or dead.
+   */
   void lock(ClusterNode node) {
+    node.requireSupportedVersion();
     for (int polls = 0; !node.files.tryLock(); polls++) {
       if (polls == LOCK_POLLS_MAX) {
         throw node.failure(

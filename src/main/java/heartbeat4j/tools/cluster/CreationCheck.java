@@ -31,7 +31,7 @@ final class CreationCheck {
     this.coordinator = coordinator;
     this.requested = requested;
     this.force = force;
-    this.findings = new StartCheck(coordinator);
+    this.findings = new StartCheck();
   }
 
   /** Changes nothing, and throws unless the cluster can be created. */
@@ -42,7 +42,6 @@ final class CreationCheck {
     }
     for (ClusterNode node : nodes) {
       findings.checkDaemon(node);
-      findings.checkLabelSupport(node);
       if (requested.nodes().contains(node.name)) {
         findings.checkServices(node, requested.resources());
       }
@@ -58,7 +57,7 @@ final class CreationCheck {
         complete ? Optional.of(files.addressResource(networks)) : Optional.empty());
     Optional<Guarantee> guarantee =
         complete ? prepareAndValidate(files, nodes, networks) : Optional.empty();
-    findings.refuseIfAny(force);
+    findings.refuseIfAny(coordinator, force);
     return new Result(nodes, files, guarantee);
   }
 

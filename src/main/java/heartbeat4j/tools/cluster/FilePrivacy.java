@@ -16,11 +16,11 @@ record FilePrivacy(Coordinator coordinator, ClusterNode source) {
     if (original.kind() != NodeFile.Kind.REGULAR) {
       return;
     }
-    List<NodeDirectory> here = source.directoriesAbove(name, List.of());
+    List<NodeDirectory> here = source.files.directoriesAbove(name, List.of());
     if (here.stream().allMatch(NodeDirectory::admitsOthers)) {
       return;
     }
-    List<NodeDirectory> there = peer.directoriesAbove(name, here);
+    List<NodeDirectory> there = peer.files.directoriesAbove(name, here);
     peer.wantedDirectories.put(name, here.stream().filter(there::contains).toList());
     NodeFile copy = original;
     for (NodeDirectory directory : here) {

@@ -30,15 +30,13 @@ import java.util.stream.Stream;
  * Writes the three files of a new cluster from the networks of its nodes.
  *
  * @param unmonitorable for each resource that a node cannot monitor, the reason
- * @param labelled whether the group gets a label; a release before 4.4.0 would reject that line
  */
 record InitialFiles(
     List<String> nodes,
     List<String> witnesses,
     Vip vip,
     List<String> resources,
-    Map<String, String> unmonitorable,
-    boolean labelled) {
+    Map<String, String> unmonitorable) {
   static final String KEY_HEADER =
       "# Written by ha init. Keep this file secret; ha key rotate replaces the key.\n";
 
@@ -96,12 +94,11 @@ record InitialFiles(
   }
 
   InitialFiles(List<String> nodes, List<String> witnesses, Vip vip, List<String> resources) {
-    this(nodes, witnesses, vip, resources, Map.of(), /* labelled= */ true);
+    this(nodes, witnesses, vip, resources, Map.of());
   }
 
   InitialFiles adaptedTo(StartCheck hosts) {
-    return new InitialFiles(
-        nodes, witnesses, vip, resources, Map.copyOf(hosts.unmonitorable), hosts.acceptLabels());
+    return new InitialFiles(nodes, witnesses, vip, resources, Map.copyOf(hosts.unmonitorable));
   }
 
   List<String> members() {
@@ -161,9 +158,7 @@ record InitialFiles(
     GroupName name = new GroupName(addressResource(all));
     LabelRules rules = new LabelRules(members().stream().map(NodeName::of).toList(), List.of());
     return resources.reversed().stream()
-        .filter(
-            it ->
-                labelled && it.matches("[!-~]+") && ResourceIdentity.isService(Resource.parse(it)))
+        .filter(it -> it.matches("[!-~]+") && ResourceIdentity.isService(Resource.parse(it)))
         .filter(it -> rules.findObjection(labelOf(it), name).isEmpty())
         .findFirst()
         .map(it -> LABEL.formatted(labelOf(it), monitorName(it)))

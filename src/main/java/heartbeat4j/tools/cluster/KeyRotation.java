@@ -108,12 +108,11 @@ record KeyRotation(Coordinator coordinator) {
               + ", or undo them");
     }
     if (node.daemon.filter(it -> it.keys().isEmpty()).isPresent()) {
-      throw node.failure(
-          "its daemon is older than 4.2.0 and does not report its keys; run ha restart there");
+      throw node.failure("its daemon only observes Heartbeat 3; complete the migration first");
     }
   }
 
-  /** The present files if the daemon is stopped, or too old to keep a copy. */
+  /** The present files if the daemon is stopped, or has no copy of its files. */
   private static Map<String, NodeFile> loadedOn(ClusterNode node) {
     return node.loaded.isEmpty() ? node.present : node.loaded;
   }

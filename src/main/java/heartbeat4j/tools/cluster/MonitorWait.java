@@ -1,6 +1,5 @@
 package heartbeat4j.tools.cluster;
 
-import heartbeat4j.daemon.control.status.StatusJson;
 import heartbeat4j.protocol.model.status.GroupStatus;
 import heartbeat4j.tools.agent.DaemonView;
 import heartbeat4j.tools.agent.NodeChecks;
@@ -44,15 +43,9 @@ final class MonitorWait {
   }
 
   private static DaemonView statusOf(ClusterNode node) {
-    DaemonView view =
-        node.control.status().orElseThrow(() -> node.failure("heartbeat has stopped; see its log"));
-    if (view.monitors() != null) {
-      return view;
-    }
-    return StatusJson.read(node.ha("status", "--json").text())
-            instanceof StatusJson.Read.Valid(var status)
-        ? DaemonView.of(status)
-        : view;
+    return node.control
+        .status()
+        .orElseThrow(() -> node.failure("heartbeat has stopped; see its log"));
   }
 
   /** Whether the monitor has passed, or runs nowhere because an operator wants that. */
@@ -85,7 +78,7 @@ final class MonitorWait {
   /** Empty for a disabled resource of a running group. */
   private static Optional<DaemonView.MonitorResult> resultOf(
       NodeChecks.Monitored monitor, DaemonView view) {
-    return Optional.ofNullable(view.monitors()).orElse(List.of()).stream()
+    return view.monitors().stream()
         .filter(
             it -> it.group().equals(monitor.group()) && it.resource().equals(monitor.resource()))
         .findFirst();
@@ -114,9 +107,7 @@ final class MonitorWait {
         && (monitor.check().isEmpty() || passesNow(owner, monitor));
   }
 
-  /** A version before 4.4.0 cannot run it, which leaves the daemon's check after the reload. */
   private static boolean passesNow(ClusterNode owner, NodeChecks.Monitored monitor) {
-    return owner.isBefore("4.4.0")
-        || owner.checks.tryMonitor(owner.wanted, monitor.group(), monitor.resource()).passed();
+    return owner.checks.tryMonitor(owner.wanted, monitor.group(), monitor.resource()).passed();
   }
 }

@@ -65,7 +65,7 @@ public record NodeAddition(Coordinator coordinator, String name, boolean witness
     }
     risks.addAll(new ChangeReview(coordinator, nodes).run());
     if (isClusterRunning(nodes)) {
-      risks.addAll(StartCheck.risksOfJoining(coordinator, newcomer));
+      risks.addAll(StartCheck.risksOfJoining(newcomer));
       risks.addAll(new FirewallCheck(coordinator, nodes).findRisks());
     }
     return verdict;

@@ -270,10 +270,7 @@ public record NodeRemoval(Coordinator coordinator, String name, boolean force) {
    */
   List<String> findContactRisks(List<ClusterNode> nodes, Optional<ClusterNode> departing) {
     Optional<String> obstacle =
-        departing
-            .filter(it -> it.daemon.isPresent())
-            .filter(it -> !coordinator.excuses(it, "4.3.0", "the effect of its stop is unknown"))
-            .flatMap(it -> it.control.removalObstacle());
+        departing.filter(it -> it.daemon.isPresent()).flatMap(it -> it.control.removalObstacle());
     if (obstacle.isPresent()) {
       return List.of("if %s stopped, %s".formatted(name, obstacle.get()));
     }

@@ -74,12 +74,11 @@ record PreviousFiles(Coordinator coordinator, List<ClusterNode> nodes, ClusterNo
     return !before.text().equals(after.text()) || !before.mode().equals(after.mode());
   }
 
-  /** Version 4.2.0 has kept no record, but a backup on each node whose files it has replaced. */
+  /** A change by 4.2.0 has left no record, but a backup on each node whose files it replaced. */
   private Reference fromBackups() {
     record Found(ClusterNode node, NodeFiles.Backup backup) {}
     Found found =
         nodes.stream()
-            .filter(it -> it.keepsHistory)
             .flatMap(it -> it.files.lastBackup().map(b -> new Found(it, b)).stream())
             .max(Comparator.comparing(it -> it.backup().time()))
             .orElseThrow(() -> nothingToUndo("no earlier files are known"));

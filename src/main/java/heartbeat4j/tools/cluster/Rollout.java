@@ -5,7 +5,6 @@ import heartbeat4j.daemon.control.ControlResult;
 import heartbeat4j.tools.agent.NodeDirectory;
 import heartbeat4j.tools.agent.NodeFile;
 import heartbeat4j.tools.agent.NodeFiles;
-import heartbeat4j.tools.agent.OlderNodeReplies;
 import heartbeat4j.tools.remote.NodeException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -65,12 +64,8 @@ public final class Rollout {
       node.warnings = verdict.warnings();
       verdict.errors().forEach(it -> errors.add(node, it));
       verdict.missing().forEach(it -> missing.add(node, it));
-      List<String> repeated =
-          node.keepsHistory
-              ? verdict.warningsAboutMissing()
-              : OlderNodeReplies.warningsAboutMissing(verdict);
       verdict.warnings().stream()
-          .filter(it -> !repeated.contains(it))
+          .filter(it -> !verdict.warningsAboutMissing().contains(it))
           .forEach(it -> warnings.add(node, it));
     }
     warnings.lines().forEach(coordinator::print);
@@ -202,7 +197,7 @@ public final class Rollout {
   }
 
   private void reload(ClusterNode node) {
-    Optional<ControlResult.Refused> refusal = node.tryReload();
+    Optional<ControlResult.Refused> refusal = node.control.tryReload();
     for (int polls = 0; refusal.isPresent(); polls++) {
       if (!refusal.get().temporary() || polls == RELOAD_POLLS_MAX) {
         throw node.failure("the reload was refused: " + refusal.get().reason());
@@ -211,7 +206,7 @@ public final class Rollout {
         coordinator.print(node.name + ": waiting for a group to start or stop");
       }
       coordinator.pause();
-      refusal = node.tryReload();
+      refusal = node.control.tryReload();
     }
   }
 

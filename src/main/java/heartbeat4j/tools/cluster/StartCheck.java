@@ -30,37 +30,16 @@ final class StartCheck {
   /** For each resource that a node cannot monitor, the reason. */
   final Map<String, String> unmonitorable = new TreeMap<>();
 
-  private final Coordinator coordinator;
-
-  /** Cleared by {@link #checkLabelSupport} for the first node that does not know group_name. */
-  private boolean acceptLabels = true;
-
-  StartCheck(Coordinator coordinator) {
-    this.coordinator = coordinator;
-  }
-
-  void checkLabelSupport(ClusterNode node) {
-    acceptLabels &=
-        !node.isBefore("4.4.0")
-            && node.control.directives().contains(Directive.GROUP_NAME.keyword());
-  }
-
-  boolean acceptLabels() {
-    return acceptLabels;
-  }
-
   void checkDaemon(ClusterNode node) {
-    if (!isExcused(node)) {
-      node.inspection.startObstacles().forEach(it -> errors.add(node.name + ": " + it));
-    }
+    node.inspection.startObstacles().forEach(it -> errors.add(node.name + ": " + it));
   }
 
   /**
    * Finds the services that run or start at boot on a node that is to join a cluster. They are only
    * risks, because an existing cluster may have scripts whose status is always "running".
    */
-  static List<String> risksOfJoining(Coordinator coordinator, ClusterNode node) {
-    StartCheck check = new StartCheck(coordinator);
+  static List<String> risksOfJoining(ClusterNode node) {
+    StartCheck check = new StartCheck();
     List<String> witnesses =
         HaCfText.of(futureText(node, ConfigFiles.HA_CF)).namesOf(Directive.WITNESS);
     if (node.daemon.isEmpty() && !witnesses.contains(node.name)) {
@@ -96,9 +75,7 @@ final class StartCheck {
   }
 
   void checkServices(ClusterNode node, boolean mayOwn, List<String> resources) {
-    if (resources.stream().anyMatch(StartCheck::isServiceOrStorage) && !isExcused(node)) {
-      checkServices(node.name, node.inspection, mayOwn, resources);
-    }
+    checkServices(node.name, node.inspection, mayOwn, resources);
   }
 
   /** Checks the services and disks among these resources, on a node that may run them. */
@@ -162,9 +139,9 @@ final class StartCheck {
       String risk =
           "%s: another host (MAC address %s) already uses %s; choose another --vip, or"
               + " remove the address from that host";
-      Optional<String> owner =
-          isExcused(node) ? Optional.empty() : node.inspection.ownerOf(resource.get());
-      owner.ifPresent(mac -> risks.add(risk.formatted(node.name, mac, vip)));
+      node.inspection
+          .ownerOf(resource.get())
+          .ifPresent(mac -> risks.add(risk.formatted(node.name, mac, vip)));
     }
   }
 
@@ -184,13 +161,8 @@ final class StartCheck {
                     .formatted(address.ip(), address.prefix(), address.device()));
   }
 
-  private boolean isExcused(ClusterNode node) {
-    return coordinator.excuses(
-        node, "4.3.0", "it was not inspected; make sure that the services are stopped there");
-  }
-
   /** Reports all findings at once. */
-  void refuseIfAny(boolean force) {
+  void refuseIfAny(Coordinator coordinator, boolean force) {
     if (!errors.isEmpty()) {
       throw failure("nothing was changed; correct this, and run the same command again");
     }

@@ -55,7 +55,7 @@ record UnrelatedEdits(
                     .map(lines -> risk.formatted(node.name, name, names, remedy, lines)));
   }
 
-  /** A daemon of 4.2.0 keeps no copy of its files, so only some settings can be compared. */
+  /** Without the copy of the loaded files, only some settings can be compared. */
   private static Optional<String> findByStatus(ClusterNode node, boolean membersLoaded) {
     var stored = KeyFile.parse(node.presentText(ConfigFiles.AUTHKEYS)).map(KeyFile::numbers);
     var loaded = node.daemon.orElseThrow().keys();

@@ -1,5 +1,6 @@
 package heartbeat4j.tools.remote;
 
+import heartbeat4j.protocol.membership.VersionFloor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -19,10 +20,6 @@ record FailedLogin(String node, int exitCode, List<String> lines) {
 
   /** The failure of a login that reached a shell. */
   NodeException ofCommand() {
-    if (exitCode == USAGE_ERROR) {
-      return new NodeException(
-          node + ": its heartbeat4j is older than 4.2.0; update it, or work there by hand");
-    }
     String remedy;
     if (mentions("sudo: .*must have a tty")) {
       remedy =
@@ -30,8 +27,10 @@ record FailedLogin(String node, int exitCode, List<String> lines) {
               + " for this user, or log in as root";
     } else if (mentions("sudo: a password is required|not allowed to \\w+|not in the sudoers")) {
       remedy = "allow this user to run \"ha serve\" with sudo and NOPASSWD, or log in as root";
-    } else if (exitCode == NOT_FOUND) {
-      remedy = "the node needs heartbeat4j 4.2.0 or later, and sudo for a login other than root";
+    } else if (exitCode == NOT_FOUND || exitCode == USAGE_ERROR) {
+      remedy =
+          "the node needs heartbeat4j %s or later, and sudo for a login other than root"
+              .formatted(VersionFloor.RELEASE);
     } else {
       remedy =
           "the login ended with exit code "

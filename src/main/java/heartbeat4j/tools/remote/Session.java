@@ -3,7 +3,6 @@ package heartbeat4j.tools.remote;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParseException;
 import heartbeat4j.daemon.control.Version;
-import java.lang.module.ModuleDescriptor;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.Arrays;
@@ -47,12 +46,9 @@ public final class Session implements AutoCloseable {
     return node;
   }
 
-  /** Only this excuses a node from a request; a failed call says nothing about its version. */
-  public boolean isBefore(String release) {
-    String number = version.split("[^0-9.]", 2)[0];
-    return !number.isEmpty()
-        && ModuleDescriptor.Version.parse(number).compareTo(ModuleDescriptor.Version.parse(release))
-            < 0;
+  /** As in the node's greeting. A failed call says nothing about the version. */
+  public String version() {
+    return version;
   }
 
   public void setInterceptor(Interceptor replacement) {

@@ -79,9 +79,6 @@ record ReplicaInit(
   }
 
   private static void requireThisRelease(ClusterNode node) {
-    if (node.isBefore("4.4.0")) {
-      throw refusal(node.name + ": it has a version before 4.4.0; upgrade heartbeat4j there");
-    }
     if (!node.control.runsInstalledVersion()) {
       throw refusal(
           node.name + ": its daemon is not of the installed version; run ha restart there");
