@@ -11,18 +11,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * The class names that launchers and running daemons of earlier releases start, also after an
- * upgrade has replaced their jar. None of the names in the first column may change.
+ * The class names that another release looks for or starts, also after an upgrade has replaced its
+ * jar. None of the names in the first column may change.
  */
 class EntryPointsTest {
   @ParameterizedTest
   @CsvSource({
-    "heartbeat4j.cli.ClStatus, heartbeat4j.tools.ClStatus",
-    "heartbeat4j.cli.Ha, heartbeat4j.tools.Ha",
-    "heartbeat4j.cli.HbStandby, heartbeat4j.tools.HbStandby",
-    "heartbeat4j.cli.HbTakeover, heartbeat4j.tools.HbTakeover",
     "heartbeat4j.cli.Heartbeat, heartbeat4j.tools.Heartbeat",
-    "heartbeat4j.cli.Rehearsal, heartbeat4j.tools.Rehearsal",
     "heartbeat4j.director.probe.HealthCheckMain, heartbeat4j.balancer.probe.HealthCheckMain"
   })
   void releasedClassNameStartsItsProgram(Class<?> entryPoint, String program) {

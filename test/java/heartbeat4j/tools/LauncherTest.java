@@ -28,7 +28,7 @@ class LauncherTest extends LauncherLayout {
 
     assertEquals(directory.resolve("jvm/b-new/bin/java").toString(), java.getFirst());
     assertEquals(
-        List.of("heartbeat4j.cli.ClStatus", "nodestatus", "a b"),
+        List.of("heartbeat4j.tools.ClStatus", "nodestatus", "a b"),
         java.subList(java.size() - 3, java.size()));
     String mainJar = directory.resolve("home/lib/heartbeat4j-1.jar").toString();
     String gson = directory.resolve("home/lib/gson-2.jar").toString();

@@ -1,6 +1,5 @@
 /**
- * The main classes of the launchers. Their names must not change: during an upgrade, the launcher
- * of one release can start the jar of another, and every release recognises a running daemon by its
- * main class.
+ * The main class of the daemon. Its name must not change, because every release recognises a
+ * running daemon by it, and takes a daemon with another main class for Heartbeat 3.
  */
 package heartbeat4j.cli;

@@ -225,7 +225,7 @@ class IdentityFilesTest {
     // A zombie has an empty command line.
     assertFalse(isDaemon(""));
     assertFalse(isDaemon("heartbeatd"));
-    assertFalse(isDaemon("java", "-cp", "x", "heartbeat4j.cli.Ha"));
+    assertFalse(isDaemon("java", "-cp", "x", "heartbeat4j.tools.Ha"));
   }
 
   private static boolean isDaemon(String... words) {
