@@ -157,43 +157,28 @@ final class RealEffects implements Effects {
   }
 
   @Override
-  public void markGroupHeld(Group line) {
-    components.groupMarkers().write(line).ifPresent(this::warn);
-  }
-
-  @Override
-  public void markGroupReleased(GroupName group) {
-    components.groupMarkers().remove(group);
-  }
-
-  @Override
-  public void expectTakeover(List<GroupName> groups, Moment from) {
-    components.director().prepareForTakeover();
-  }
-
-  @Override
-  public void expectHandover(List<GroupName> groups) {
-    components.director().prepareForTakeover();
-  }
-
-  @Override
-  public void fence(Action.Fence attempt) {
-    components.auxiliaryServices().fencer().fence(attempt);
-  }
-
-  @Override
-  public void cancelFence(FenceId attempt) {
-    components.auxiliaryServices().fencer().cancel(attempt);
-  }
-
-  @Override
-  public void feedWatchdog(Action.FeedWatchdog feed) {
-    components.auxiliaryServices().watchdog().feedForSelfFence(feed);
-  }
-
-  @Override
-  public void endSelfFence() {
-    components.auxiliaryServices().watchdog().endSelfFence();
+  public void perform(Action.HostAction action) {
+    AuxiliaryServices services = components.auxiliaryServices();
+    switch (action) {
+      case Action.GroupHeld(Group line) ->
+          components.groupMarkers().write(line).ifPresent(this::warn);
+      case Action.GroupReleased(GroupName group) -> components.groupMarkers().remove(group);
+      case Action.PrepareTakeover _, Action.AwaitHandOver _ ->
+          components.director().prepareForTakeover();
+      case Action.Fence attempt -> services.fencer().fence(attempt);
+      case Action.CancelFence(FenceId attempt) -> services.fencer().cancel(attempt);
+      case Action.FeedWatchdog feed -> services.watchdog().feedForSelfFence(feed);
+      case Action.EndSelfFence _ -> services.watchdog().endSelfFence();
+      case Action.StorePeerGenerations store -> peerGenerations.storeAsync(store.all());
+      case Action.StoreAdminState store -> adminState.storeAsync(store.state(), wallSeconds());
+      case Action.StoreNewerChange store -> newerChange.storeAsync(store.change());
+      case Action.StoreTakeoverWait store -> storeTakeoverWait(store.waits());
+      case Action.StoreMembers store -> storeMembers(store.state(), store.promised());
+      case Action.Reboot(String reason) -> services.rebootAndHalt(reason);
+      case Action.NotifyRole role -> components.health().notifyRole(role);
+      case Action.Reply reply -> replyToOperator(reply.request(), reply.accepted(), reply.text());
+      case Action.Joined _ -> onJoined();
+    }
   }
 
   @Override
@@ -202,18 +187,8 @@ final class RealEffects implements Effects {
   }
 
   @Override
-  public void storePeerGenerations(SortedMap<NodeName, Generation> generations) {
-    peerGenerations.storeAsync(generations);
-  }
-
-  @Override
   public SortedMap<NodeName, Generation> storedPeerGenerations() {
     return peerGenerations.lastStored();
-  }
-
-  @Override
-  public void storeAdminState(AdminState state) {
-    adminState.storeAsync(state, wallSeconds());
   }
 
   @Override
@@ -222,17 +197,11 @@ final class RealEffects implements Effects {
   }
 
   @Override
-  public void storeNewerChange(Optional<NewerChange> change) {
-    newerChange.storeAsync(change);
-  }
-
-  @Override
   public Optional<NewerChange> storedNewerChange() {
     return newerChange.lastStored();
   }
 
-  @Override
-  public void storeTakeoverWait(TakeoverWaits waits) {
+  private void storeTakeoverWait(TakeoverWaits waits) {
     if (takeoverWaitFile().write(waits) instanceof Outcome.Failed(String reason)) {
       context.log(Notice.Level.ERROR, reason);
     }
@@ -243,8 +212,7 @@ final class RealEffects implements Effects {
     return takeoverWaitFile().read();
   }
 
-  @Override
-  public void storeMembers(MemberState state, boolean promised) {
+  private void storeMembers(MemberState state, boolean promised) {
     if (promised) {
       members.store(state);
     } else {
@@ -285,11 +253,6 @@ final class RealEffects implements Effects {
   }
 
   @Override
-  public void reboot(String reason) {
-    components.auxiliaryServices().rebootAndHalt(reason);
-  }
-
-  @Override
   public List<Message.Text> extraHeartbeatFields() {
     List<Message.Text> fields = new ArrayList<>(components.vipManager().macHeartbeatFields());
     fields.add(version);
@@ -321,8 +284,7 @@ final class RealEffects implements Effects {
     components.linkExpectations().observe(peers);
   }
 
-  @Override
-  public void onJoined() {
+  private void onJoined() {
     // Open the socket before starting the programs that may sign on to it.
     clients.open();
     components.auxiliaryServices().onJoined();
@@ -363,11 +325,6 @@ final class RealEffects implements Effects {
   }
 
   @Override
-  public void notifyRole(Action.NotifyRole role) {
-    components.health().notifyRole(role);
-  }
-
-  @Override
   public void onStep(Moment now, Event input, List<StateChange> changes, List<Action> actions) {
     components.historyService().recorder().onStep(now, input, changes, actions);
   }
@@ -385,8 +342,7 @@ final class RealEffects implements Effects {
     return request;
   }
 
-  @Override
-  public void replyToOperator(RequestId request, boolean accepted, String text) {
+  private void replyToOperator(RequestId request, boolean accepted, String text) {
     Consumer<ControlAnswer> callback = pendingReplies.remove(request);
     if (callback != null) {
       callback.accept(

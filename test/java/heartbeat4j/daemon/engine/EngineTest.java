@@ -18,16 +18,12 @@ import heartbeat4j.protocol.model.message.Message;
 import heartbeat4j.protocol.model.policy.Policy;
 import heartbeat4j.protocol.model.policy.ScriptLimits;
 import heartbeat4j.protocol.model.policy.Timing;
-import heartbeat4j.protocol.model.resource.Group;
-import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.resource.JobId;
 import heartbeat4j.protocol.model.step.Action;
 import heartbeat4j.protocol.model.step.AdminState;
 import heartbeat4j.protocol.model.step.Event;
-import heartbeat4j.protocol.model.step.FenceId;
 import heartbeat4j.protocol.model.step.MemberState;
 import heartbeat4j.protocol.model.step.NewerChange;
-import heartbeat4j.protocol.model.step.RequestId;
 import heartbeat4j.protocol.model.step.StateChange;
 import heartbeat4j.protocol.model.step.TakeoverWaits;
 import heartbeat4j.protocol.placement.PlacementFactory;
@@ -255,13 +251,7 @@ class EngineTest {
     public void runScript(Action.RunScript job) {}
 
     @Override
-    public void fence(Action.Fence attempt) {}
-
-    @Override
-    public void reboot(String reason) {}
-
-    @Override
-    public void cancelFence(FenceId attempt) {}
+    public void perform(Action.HostAction action) {}
 
     @Override
     public void onHeartbeatSent(OptionalInt lease) {}
@@ -275,16 +265,7 @@ class EngineTest {
     public void exitLeavingResourcesRunning(Moment until) {}
 
     @Override
-    public void onJoined() {}
-
-    @Override
-    public void markGroupReleased(GroupName group) {}
-
-    @Override
     public void runHandler(String type, List<Message.Text> fields, String ownState) {}
-
-    @Override
-    public void replyToOperator(RequestId request, boolean accepted, String text) {}
 
     @Override
     public void log(Notice notice) {
@@ -325,25 +306,7 @@ class EngineTest {
     public void abortScript(JobId job) {}
 
     @Override
-    public void markGroupHeld(Group line) {}
-
-    @Override
-    public void expectTakeover(List<GroupName> groups, Moment from) {}
-
-    @Override
-    public void expectHandover(List<GroupName> groups) {}
-
-    @Override
-    public void feedWatchdog(Action.FeedWatchdog feed) {}
-
-    @Override
-    public void endSelfFence() {}
-
-    @Override
     public void keepWatchdogArmed() {}
-
-    @Override
-    public void storePeerGenerations(SortedMap<NodeName, Generation> generations) {}
 
     @Override
     public SortedMap<NodeName, Generation> storedPeerGenerations() {
@@ -351,15 +314,9 @@ class EngineTest {
     }
 
     @Override
-    public void storeAdminState(AdminState state) {}
-
-    @Override
     public AdminState storedAdminState() {
       return AdminState.NONE;
     }
-
-    @Override
-    public void storeNewerChange(Optional<NewerChange> change) {}
 
     @Override
     public Optional<NewerChange> storedNewerChange() {
@@ -367,15 +324,9 @@ class EngineTest {
     }
 
     @Override
-    public void storeTakeoverWait(TakeoverWaits waits) {}
-
-    @Override
     public TakeoverWaits storedTakeoverWait() {
       return TakeoverWaits.NONE;
     }
-
-    @Override
-    public void storeMembers(MemberState state, boolean promised) {}
 
     @Override
     public MemberState storedMembers() {
@@ -400,9 +351,6 @@ class EngineTest {
 
     @Override
     public void notifyClients(Supplier<List<Field>> message, boolean changed) {}
-
-    @Override
-    public void notifyRole(Action.NotifyRole role) {}
 
     @Override
     public void onStep(Moment now, Event input, List<StateChange> changes, List<Action> actions) {}

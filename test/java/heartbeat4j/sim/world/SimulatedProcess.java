@@ -381,7 +381,32 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
   }
 
   @Override
-  public void fence(Action.Fence attempt) {
+  public void perform(Action.HostAction action) {
+    switch (action) {
+      case Action.GroupHeld(Group line) -> machine.marks().put(line.name(), line);
+      case Action.GroupReleased(GroupName group) -> machine.marks().remove(group);
+      case Action.PrepareTakeover(List<GroupName> groups, Moment from) ->
+          expectTakeover(groups, from);
+      case Action.AwaitHandOver(List<GroupName> groups) ->
+          world.trace(machine.name(), "will be given " + groups);
+      case Action.Fence attempt -> fence(attempt);
+      case Action.CancelFence(FenceId attempt) ->
+          world.fences().orElseThrow().end(machine, attempt);
+      case Action.FeedWatchdog feed -> feedWatchdog(feed);
+      case Action.EndSelfFence _ -> machine.watchdog().disarm();
+      case Action.StorePeerGenerations store -> storePeerGenerations(store.all());
+      case Action.StoreAdminState store -> storeAdminState(store.state());
+      case Action.StoreNewerChange store -> world.changes().store(machine, store.change());
+      case Action.StoreTakeoverWait store -> storeTakeoverWait(store.waits());
+      case Action.StoreMembers store -> storeMembers(store.state());
+      case Action.Reboot(String reason) -> reboot(reason);
+      case Action.NotifyRole role -> notifyRole(role);
+      case Action.Reply reply -> replyToOperator(reply.request(), reply.accepted(), reply.text());
+      case Action.Joined _ -> {}
+    }
+  }
+
+  private void fence(Action.Fence attempt) {
     // The result is deferred so that it never arrives inside the step that cancels the attempt.
     world
         .fences()
@@ -393,8 +418,7 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
     engine().orElseThrow().onFenceFinished(machine.moment(), attempt.attempt(), result);
   }
 
-  @Override
-  public void feedWatchdog(Action.FeedWatchdog feed) {
+  private void feedWatchdog(Action.FeedWatchdog feed) {
     machine.watchdog().feed(feed, it -> schedule(Duration.ZERO, () -> onWatchdogReport(it)));
   }
 
@@ -403,17 +427,11 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
   }
 
   @Override
-  public void endSelfFence() {
-    machine.watchdog().disarm();
-  }
-
-  @Override
   public void keepWatchdogArmed() {
     machine.watchdog().keepArmed();
   }
 
-  @Override
-  public void storePeerGenerations(SortedMap<NodeName, Generation> generations) {
+  private void storePeerGenerations(SortedMap<NodeName, Generation> generations) {
     peerGenerations.putAll(generations);
     if (machine.directories().isWritable()) {
       machine.peerGenerations().putAll(generations);
@@ -427,8 +445,7 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
     return all;
   }
 
-  @Override
-  public void storeAdminState(AdminState state) {
+  private void storeAdminState(AdminState state) {
     machine.admin().store(state);
     world.verifier().verdicts().settingsChanged();
   }
@@ -439,24 +456,17 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
   }
 
   @Override
-  public void storeNewerChange(Optional<NewerChange> change) {
-    world.changes().store(machine, change);
-  }
-
-  @Override
   public Optional<NewerChange> storedNewerChange() {
     return world.changes().stored(machine);
   }
 
-  @Override
-  public void storeTakeoverWait(TakeoverWaits waits) {
+  private void storeTakeoverWait(TakeoverWaits waits) {
     if (machine.directories().isWritable()) {
       machine.watchdog().storeWait(waits);
     }
   }
 
-  @Override
-  public void storeMembers(MemberState state, boolean promised) {
+  private void storeMembers(MemberState state) {
     if (world.sabotage() != Sabotage.MEMBER_LIST_IS_FORGOTTEN) {
       unwrittenMembers = Optional.of(state);
       writeMembers();
@@ -499,24 +509,13 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
   }
 
   @Override
-  public void cancelFence(FenceId attempt) {
-    world.fences().orElseThrow().end(machine, attempt);
-  }
-
-  @Override
   public void onHeartbeatSent(OptionalInt lease) {
     machine.leases().onHeartbeatSent(lease);
   }
 
-  @Override
-  public void expectTakeover(List<GroupName> groups, Moment from) {
+  private void expectTakeover(List<GroupName> groups, Moment from) {
     String left = Time.text(from.since(now()).toNanos());
     world.trace(machine.name(), "may have to start %s in %s s".formatted(groups, left));
-  }
-
-  @Override
-  public void expectHandover(List<GroupName> groups) {
-    world.trace(machine.name(), "will be given " + groups);
   }
 
   @Override
@@ -538,16 +537,6 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
   @Override
   public void onOutOfBandMessage(Message message) {
     database.ifPresent(it -> it.onOutOfBandMessage(message));
-  }
-
-  @Override
-  public void markGroupHeld(Group line) {
-    machine.marks().put(line.name(), line);
-  }
-
-  @Override
-  public void markGroupReleased(GroupName group) {
-    machine.marks().remove(group);
   }
 
   @Override
@@ -589,8 +578,7 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
     return Optional.of(generation);
   }
 
-  @Override
-  public void notifyRole(Action.NotifyRole role) {
+  private void notifyRole(Action.NotifyRole role) {
     world.verifier().roles().onRoleNotified(machine, role);
     world.verifier().outside().onRoleNotified(machine, role);
   }

@@ -23,9 +23,6 @@ abstract class TranscriptEffects implements Effects {
   }
 
   @Override
-  public void onJoined() {}
-
-  @Override
   public void runHandler(String type, List<Message.Text> fields, String ownState) {
     world.trace(nodeName, "handler " + type);
   }

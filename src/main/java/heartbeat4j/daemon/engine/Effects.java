@@ -8,16 +8,12 @@ import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.Notice;
 import heartbeat4j.protocol.model.message.Message;
-import heartbeat4j.protocol.model.resource.Group;
-import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.resource.JobId;
 import heartbeat4j.protocol.model.step.Action;
 import heartbeat4j.protocol.model.step.AdminState;
 import heartbeat4j.protocol.model.step.Event;
-import heartbeat4j.protocol.model.step.FenceId;
 import heartbeat4j.protocol.model.step.MemberState;
 import heartbeat4j.protocol.model.step.NewerChange;
-import heartbeat4j.protocol.model.step.RequestId;
 import heartbeat4j.protocol.model.step.StateChange;
 import heartbeat4j.protocol.model.step.TakeoverWaits;
 import heartbeat4j.protocol.wire.Field;
@@ -61,59 +57,26 @@ public interface Effects {
   /** Aborts that call, unless it has ended; its result is delivered as usual. */
   void abortScript(JobId job);
 
-  /** Records for the next daemon that these resources of the group may be running. */
-  void markGroupHeld(Group line);
-
-  /** Removes the marker of a group whose resources have all stopped. */
-  void markGroupReleased(GroupName group);
-
-  /** Prepares for a takeover of these groups, which may begin at that moment. */
-  void expectTakeover(List<GroupName> groups, Moment from);
-
-  /** Prepares for a handover: a live peer is stopping these groups for this node. */
-  void expectHandover(List<GroupName> groups);
-
-  /** Fences a node; the result goes to {@link Engine#onFenceFinished}. */
-  void fence(Action.Fence attempt);
-
-  /** Cancels that attempt; its result is still delivered. */
-  void cancelFence(FenceId attempt);
-
-  /** Does not wait for the device; the result goes to {@link Engine#onWatchdogReport}. */
-  void feedWatchdog(Action.FeedWatchdog feed);
-
-  /** See {@link Action.EndSelfFence}. */
-  void endSelfFence();
+  /**
+   * Performs the action. The result of a fence goes to {@link Engine#onFenceFinished}, even if the
+   * attempt is cancelled, and that of a feed to {@link Engine#onWatchdogReport}.
+   */
+  void perform(Action.HostAction action);
 
   /** The daemon is about to exit and must not disarm the watchdog. */
   void keepWatchdogArmed();
 
-  /** See {@link Action.StorePeerGenerations}. */
-  void storePeerGenerations(SortedMap<NodeName, Generation> generations);
-
   /** The generations last stored by this daemon or a previous one. */
   SortedMap<NodeName, Generation> storedPeerGenerations();
-
-  /** See {@link Action.StoreAdminState}. */
-  void storeAdminState(AdminState state);
 
   /** The state last stored, with the elapsed time subtracted from its timed settings. */
   AdminState storedAdminState();
 
-  /** See {@link Action.StoreNewerChange}. */
-  void storeNewerChange(Optional<NewerChange> change);
-
   /** The change last stored by this daemon or a previous one. */
   Optional<NewerChange> storedNewerChange();
 
-  /** See {@link Action.StoreTakeoverWait}. */
-  void storeTakeoverWait(TakeoverWaits waits);
-
   /** The wait that a former daemon has stored. */
   TakeoverWaits storedTakeoverWait();
-
-  /** See {@link Action.StoreMembers}. */
-  void storeMembers(MemberState state, boolean promised);
 
   /** The state last stored by this daemon or a previous one. */
   MemberState storedMembers();
@@ -123,9 +86,6 @@ public interface Effects {
 
   /** Removes and returns the state that the directly preceding daemon has left. */
   Optional<RestartState> takeRestartState();
-
-  /** Reboots this host immediately, without stopping resources. */
-  void reboot(String reason);
 
   /**
    * Called after each heartbeat of this node, which permits renewing its virtual IPs.
@@ -143,9 +103,6 @@ public interface Effects {
   /** The host's own heartbeat fields, sent in addition to those of the core. */
   List<Message.Text> extraHeartbeatFields();
 
-  /** This node has joined the cluster; called once per generation. */
-  void onJoined();
-
   /**
    * Runs the rc.d handler of this type, if there is one, with the message's fields.
    *
@@ -161,16 +118,11 @@ public interface Effects {
    */
   void notifyClients(Supplier<List<Field>> message, boolean changed);
 
-  /** Runs the notify commands for this node's new role in a group. */
-  void notifyRole(Action.NotifyRole role);
-
   /** Observes a step of the core, before its actions are performed. */
   void onStep(Moment now, Event input, List<StateChange> changes, List<Action> actions);
 
   /** Handles a peer's message from {@link Engine#sendOutOfBand}; it may be a replay. */
   void onOutOfBandMessage(Message message);
-
-  void replyToOperator(RequestId request, boolean accepted, String text);
 
   void log(Notice notice);
 

@@ -559,43 +559,30 @@ public final class Engine implements EventLoop.Driven {
           retransmitBuffer.get(sequence).ifPresent(packet -> transmit(packet, false));
       case Action.RunScript job -> addresses.submitJob(now, job);
       case Action.AbortScript(JobId job) -> addresses.abortJob(job);
-      case Action.GroupHeld(Group line) -> {
-        effects.markGroupHeld(line);
-        addresses.onGroupHeld(line);
+      case Action.GroupHeld held -> {
+        effects.perform(held);
+        addresses.onGroupHeld(held.line());
       }
-      case Action.GroupReleased(GroupName group) -> {
-        effects.markGroupReleased(group);
-        addresses.onGroupReleased(group);
+      case Action.GroupReleased released -> {
+        effects.perform(released);
+        addresses.onGroupReleased(released.group());
       }
-      case Action.PrepareTakeover(List<GroupName> groups, Moment from) -> {
-        effects.expectTakeover(groups, from);
-        addresses.expectTakeover(groups, from);
+      case Action.PrepareTakeover takeover -> {
+        effects.perform(takeover);
+        addresses.expectTakeover(takeover.groups(), takeover.from());
       }
-      case Action.AwaitHandOver(List<GroupName> groups) -> {
-        effects.expectHandover(groups);
-        addresses.expectHandover(now, groups);
+      case Action.AwaitHandOver handover -> {
+        effects.perform(handover);
+        addresses.expectHandover(now, handover.groups());
       }
+      case Action.HostAction other -> effects.perform(other);
       case Action.DropAddresses _ -> addresses.removeLeasedAddresses();
-      case Action.Fence attempt -> effects.fence(attempt);
-      case Action.CancelFence(FenceId attempt) -> effects.cancelFence(attempt);
-      case Action.FeedWatchdog feed -> effects.feedWatchdog(feed);
-      case Action.EndSelfFence _ -> effects.endSelfFence();
-      case Action.StorePeerGenerations store -> effects.storePeerGenerations(store.all());
-      case Action.StoreAdminState store -> effects.storeAdminState(store.state());
-      case Action.StoreMembers store -> effects.storeMembers(store.state(), store.promised());
-      case Action.StoreNewerChange store -> effects.storeNewerChange(store.change());
-      case Action.StoreTakeoverWait store -> effects.storeTakeoverWait(store.waits());
-      case Action.Reboot(String reason) -> effects.reboot(reason);
       case Action.RunHandler(String type, Message message) ->
           runHandler(type, MessageCodec.textFields(ensureTimestamped(message)));
       case Action.NotifyLink(NodeName node, LinkName link, boolean up) ->
           notifyLinkChange(ClientNotifications.linkStatusFields(node, link, up));
-      case Action.NotifyRole role -> effects.notifyRole(role);
       case Action.NotifyClients(ClientEvent clientEvent) -> notifyClients(clientEvent);
-      case Action.Reply(RequestId request, boolean accepted, String text) ->
-          effects.replyToOperator(request, accepted, text);
       case Action.Announce(Notice notice) -> effects.log(notice);
-      case Action.Joined _ -> effects.onJoined();
       case Action.Rejoin(boolean joined, String reason) -> rejoin(now, joined, reason);
       case Action.LeaveRunning(Moment until) -> {
         markEnded();

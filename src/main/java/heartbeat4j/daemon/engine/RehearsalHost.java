@@ -9,8 +9,6 @@ import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.Notice;
 import heartbeat4j.protocol.model.message.Message;
 import heartbeat4j.protocol.model.resource.AddressArgument;
-import heartbeat4j.protocol.model.resource.Group;
-import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.resource.JobId;
 import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.model.resource.ScriptResult;
@@ -18,11 +16,9 @@ import heartbeat4j.protocol.model.resource.Verb;
 import heartbeat4j.protocol.model.step.Action;
 import heartbeat4j.protocol.model.step.AdminState;
 import heartbeat4j.protocol.model.step.Event;
-import heartbeat4j.protocol.model.step.FenceId;
 import heartbeat4j.protocol.model.step.FenceResult;
 import heartbeat4j.protocol.model.step.MemberState;
 import heartbeat4j.protocol.model.step.NewerChange;
-import heartbeat4j.protocol.model.step.RequestId;
 import heartbeat4j.protocol.model.step.StateChange;
 import heartbeat4j.protocol.model.step.TakeoverWaits;
 import heartbeat4j.protocol.resources.address.AddressAction;
@@ -104,9 +100,29 @@ final class RehearsalHost implements Effects, AddressEffects {
   }
 
   @Override
-  public void fence(Action.Fence attempt) {
-    FenceResult result = new FenceResult(FenceResult.Verdict.OK, "");
-    events.add(it -> it.onFenceFinished(clock.get(), attempt.attempt(), result));
+  public void perform(Action.HostAction action) {
+    switch (action) {
+      case Action.Fence fence -> {
+        FenceResult result = new FenceResult(FenceResult.Verdict.OK, "");
+        events.add(it -> it.onFenceFinished(clock.get(), fence.attempt(), result));
+      }
+      case Action.GroupHeld _,
+          Action.GroupReleased _,
+          Action.PrepareTakeover _,
+          Action.AwaitHandOver _,
+          Action.CancelFence _,
+          Action.FeedWatchdog _,
+          Action.EndSelfFence _,
+          Action.StorePeerGenerations _,
+          Action.StoreAdminState _,
+          Action.StoreMembers _,
+          Action.StoreNewerChange _,
+          Action.StoreTakeoverWait _,
+          Action.Reboot _,
+          Action.NotifyRole _,
+          Action.Reply _,
+          Action.Joined _ -> {}
+    }
   }
 
   @Override
@@ -171,25 +187,10 @@ final class RehearsalHost implements Effects, AddressEffects {
   public void ping(NodeName node, byte[] packet) {}
 
   @Override
-  public void markGroupReleased(GroupName group) {}
-
-  @Override
-  public void cancelFence(FenceId attempt) {}
-
-  @Override
-  public void reboot(String reason) {}
-
-  @Override
   public void onHeartbeatSent(OptionalInt lease) {}
 
   @Override
-  public void onJoined() {}
-
-  @Override
   public void runHandler(String type, List<Message.Text> fields, String ownState) {}
-
-  @Override
-  public void replyToOperator(RequestId request, boolean accepted, String text) {}
 
   @Override
   public void log(Notice notice) {}
@@ -213,25 +214,7 @@ final class RehearsalHost implements Effects, AddressEffects {
   public void abortScript(JobId job) {}
 
   @Override
-  public void markGroupHeld(Group line) {}
-
-  @Override
-  public void expectTakeover(List<GroupName> groups, Moment from) {}
-
-  @Override
-  public void expectHandover(List<GroupName> groups) {}
-
-  @Override
-  public void feedWatchdog(Action.FeedWatchdog feed) {}
-
-  @Override
-  public void endSelfFence() {}
-
-  @Override
   public void keepWatchdogArmed() {}
-
-  @Override
-  public void storePeerGenerations(SortedMap<NodeName, Generation> generations) {}
 
   @Override
   public SortedMap<NodeName, Generation> storedPeerGenerations() {
@@ -239,15 +222,9 @@ final class RehearsalHost implements Effects, AddressEffects {
   }
 
   @Override
-  public void storeAdminState(AdminState state) {}
-
-  @Override
   public AdminState storedAdminState() {
     return AdminState.NONE;
   }
-
-  @Override
-  public void storeNewerChange(Optional<NewerChange> change) {}
 
   @Override
   public Optional<NewerChange> storedNewerChange() {
@@ -255,15 +232,9 @@ final class RehearsalHost implements Effects, AddressEffects {
   }
 
   @Override
-  public void storeTakeoverWait(TakeoverWaits waits) {}
-
-  @Override
   public TakeoverWaits storedTakeoverWait() {
     return TakeoverWaits.NONE;
   }
-
-  @Override
-  public void storeMembers(MemberState state, boolean promised) {}
 
   @Override
   public MemberState storedMembers() {
@@ -288,9 +259,6 @@ final class RehearsalHost implements Effects, AddressEffects {
 
   @Override
   public void notifyClients(Supplier<List<Field>> message, boolean changed) {}
-
-  @Override
-  public void notifyRole(Action.NotifyRole role) {}
 
   @Override
   public void onStep(Moment now, Event input, List<StateChange> changes, List<Action> actions) {}

@@ -19,6 +19,9 @@ import java.util.SortedMap;
 
 /** An output of the core: something that the engine must perform, in order. */
 public sealed interface Action {
+  /** An action that the engine passes on to the host unchanged. */
+  sealed interface HostAction extends Action {}
+
   /** Ping the message's source, a ping node; its reply echoes the message. */
   record Ping(Message message) implements Action {}
 
@@ -67,34 +70,35 @@ public sealed interface Action {
    * Record in the group's marker that these resources may run here from now on. The next daemon
    * needs the list, because it may read a different haresources.
    */
-  record GroupHeld(Group line) implements Action {}
+  record GroupHeld(Group line) implements HostAction {}
 
   /** Remove the group's marker: none of its resources runs here any more. */
-  record GroupReleased(GroupName group) implements Action {}
+  record GroupReleased(GroupName group) implements HostAction {}
 
   /**
    * These groups may have to start here at that moment, so slow preparation without side effects
    * may begin now.
    */
-  record PrepareTakeover(List<GroupName> groups, Moment from) implements Action {}
+  record PrepareTakeover(List<GroupName> groups, Moment from) implements HostAction {}
 
   /** A live peer is stopping these groups to hand them over to this node. */
-  record AwaitHandOver(List<GroupName> groups) implements Action {}
+  record AwaitHandOver(List<GroupName> groups) implements HostAction {}
 
   /** Peers have taken over: remove the addresses immediately, before the stop scripts run. */
   record DropAddresses() implements Action {}
 
   /** Fence that node; the result is an {@link Event.FenceFinished}. */
-  record Fence(FenceId attempt, NodeName node, String reason, Duration limit) implements Action {}
+  record Fence(FenceId attempt, NodeName node, String reason, Duration limit)
+      implements HostAction {}
 
   /** Cancel that attempt; its result is no longer needed. */
-  record CancelFence(FenceId attempt) implements Action {}
+  record CancelFence(FenceId attempt) implements HostAction {}
 
   /** Store the newest known generation of each peer for the next daemon, across reboots. */
-  record StorePeerGenerations(SortedMap<NodeName, Generation> all) implements Action {}
+  record StorePeerGenerations(SortedMap<NodeName, Generation> all) implements HostAction {}
 
   /** Store the administrative settings for the next daemon, across reboots. */
-  record StoreAdminState(AdminState state) implements Action {}
+  record StoreAdminState(AdminState state) implements HostAction {}
 
   /**
    * Feed the watchdog device, after opening it and setting its timeout if necessary. The result
@@ -102,26 +106,26 @@ public sealed interface Action {
    *
    * @param deadline from then on the device must not be touched
    */
-  record FeedWatchdog(int timeoutSeconds, Moment deadline) implements Action {}
+  record FeedWatchdog(int timeoutSeconds, Moment deadline) implements HostAction {}
 
   /** Self-fencing was switched off: feed the device with each heartbeat again. */
-  record EndSelfFence() implements Action {}
+  record EndSelfFence() implements HostAction {}
 
   /** Store what this node has learnt about a change in which it took no part. */
-  record StoreNewerChange(Optional<NewerChange> change) implements Action {}
+  record StoreNewerChange(Optional<NewerChange> change) implements HostAction {}
 
   /** Store durably how long the next daemon must wait for a node that sends no heartbeat. */
-  record StoreTakeoverWait(TakeoverWaits waits) implements Action {}
+  record StoreTakeoverWait(TakeoverWaits waits) implements HostAction {}
 
   /**
    * Store the member lists and what is known about each peer.
    *
    * @param promised the next heartbeat relies on it, so it must reach the disk first
    */
-  record StoreMembers(MemberState state, boolean promised) implements Action {}
+  record StoreMembers(MemberState state, boolean promised) implements HostAction {}
 
   /** Reboot this machine at once, without stopping anything. */
-  record Reboot(String reason) implements Action {}
+  record Reboot(String reason) implements HostAction {}
 
   /** Run the rc.d handler of this type, if there is one, with the message's fields. */
   record RunHandler(String type, Message message) implements Action {}
@@ -139,7 +143,7 @@ public sealed interface Action {
    * @param reason a sentence
    */
   record NotifyRole(GroupName group, Role role, Optional<Role> before, String reason)
-      implements Action {
+      implements HostAction {
     /** Whether an unchanged role is notified again, because the group had two owners. */
     public boolean isRepeat() {
       return before.equals(Optional.of(role));
@@ -147,13 +151,13 @@ public sealed interface Action {
   }
 
   /** Answer an operator. */
-  record Reply(RequestId request, boolean accepted, String text) implements Action {}
+  record Reply(RequestId request, boolean accepted, String text) implements HostAction {}
 
   /** Write a log message. */
   record Announce(Notice notice) implements Action {}
 
   /** Communication is up: from now on this node is a member. */
-  record Joined() implements Action {}
+  record Joined() implements HostAction {}
 
   /**
    * Rejoin the cluster with a new generation; all resources have been released.
