@@ -279,10 +279,12 @@ public final class Fences {
    * watchdog.
    */
   private Optional<ProtectionLevel> missingProtection(PeerOwnershipState member) {
+    if (policy.get().quorum().isWitness(policy.get().self())) {
+      return Optional.empty();
+    }
     return electorate
         .memberChange()
         .strongerProtectionOf(member.name())
-        .filter(_ -> !policy.get().quorum().isWitness(policy.get().self()))
         .filter(
             it ->
                 it != ProtectionLevel.SELF_FENCE || PeerWatchdogs.isSilentWithoutWatchdog(member));
@@ -674,19 +676,20 @@ public final class Fences {
     if (!member.awaitsFence()) {
       return Optional.empty();
     }
-    return missingProtection(member)
-        .filter(_ -> designatedFencer(now, member).isEmpty())
-        .map(
-            it ->
-                new MemberObstacle(
-                    MemberObstacle.Kind.PROTECTION_MISSING,
-                    node,
-                    FenceLog.describeMissingProtection(node, it)));
+    Optional<ProtectionLevel> missing = missingProtection(member);
+    if (missing.isEmpty() || designatedFencer(now, member).isPresent()) {
+      return Optional.empty();
+    }
+    String text = FenceLog.describeMissingProtection(node, missing.get());
+    return Optional.of(new MemberObstacle(MemberObstacle.Kind.PROTECTION_MISSING, node, text));
   }
 
   /** Once the peer is dead, the reason matters only for as long as it prevents the fencing. */
   private static Optional<AwaitReason> awaitReasonOf(PeerOwnershipState member) {
-    return member.peer().awaitReason().filter(_ -> !member.peer().isDead() || member.awaitsFence());
+    if (member.peer().isDead() && !member.awaitsFence()) {
+      return Optional.empty();
+    }
+    return member.peer().awaitReason();
   }
 
   /** The status of all pending fencing operations. */
@@ -723,7 +726,8 @@ public final class Fences {
   }
 
   private Optional<String> deferralReason() {
-    return Optional.of("the cluster is in maintenance")
-        .filter(_ -> voting.adminRules().defersFencing());
+    return voting.adminRules().defersFencing()
+        ? Optional.of("the cluster is in maintenance")
+        : Optional.empty();
   }
 }

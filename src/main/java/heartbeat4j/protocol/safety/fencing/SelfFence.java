@@ -357,9 +357,10 @@ public final class SelfFence implements WatchdogGuard {
 
   @Override
   public Optional<String> unarmedReason() {
-    return fault
-        .filter(_ -> isEnabled())
-        .map(reason -> "this node has no armed watchdog: " + reason);
+    if (!isEnabled()) {
+      return Optional.empty();
+    }
+    return fault.map(reason -> "this node has no armed watchdog: " + reason);
   }
 
   @Override

@@ -47,13 +47,16 @@ record MemberObstacles(NodeName self, MemberLedger ledger, MemberView view) {
     }
     if (live.isEmpty()) {
       String text = "%s is silent and may still run groups under other cluster settings";
-      return Optional.of(new MemberObstacle(Kind.NODE_UNACCOUNTED, node, text.formatted(node)))
-          .filter(_ -> unaccounted);
+      return unaccounted
+          ? Optional.of(new MemberObstacle(Kind.NODE_UNACCOUNTED, node, text.formatted(node)))
+          : Optional.empty();
     }
     if (ledger.isRemoved(node)) {
       boolean needsNoMajority =
           ledger.formerLists().stream().anyMatch(it -> !it.quorum() && it.nodes().contains(node));
-      return Optional.of(removedNodeObstacle(node)).filter(_ -> unaccounted || needsNoMajority);
+      return unaccounted || needsNoMajority
+          ? Optional.of(removedNodeObstacle(node))
+          : Optional.empty();
     }
     return live.filter(view::hasDifferentSettings)
         .map(

@@ -190,10 +190,12 @@ public final class ResourceExclusion {
   }
 
   private boolean mayReplaceResourceOf(Peer peer, Resource resource) {
+    if (consistency.hasOneWayLink(peer)) {
+      return false;
+    }
     return consistency
         .filesOf(peer)
         .held()
-        .filter(_ -> !consistency.hasOneWayLink(peer))
         .filter(
             held ->
                 replacements.mayReplaceAny(

@@ -183,8 +183,9 @@ public final class DualOwnership {
     }
     if (electorate.majority().isRequired()) {
       // Unless the members change, only one of them has its votes renewed.
-      return Optional.of("is also an owner while the cluster settings change")
-          .filter(_ -> peerWinsDuringMemberChange(other));
+      return peerWinsDuringMemberChange(other)
+          ? Optional.of("is also an owner while the cluster settings change")
+          : Optional.empty();
     }
     if ((declaredUsDead || !declaredPeerDead) && hasPeerPriority(other.name(), claim)) {
       return Optional.of("is also an owner and has priority");
