@@ -24,6 +24,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -79,42 +80,35 @@ class CheckSupervisorTest {
     assertEquals(-1, in.read());
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void resultHasItsCauseOnlyIfTheDaemonHasAskedForIt(boolean withCause) throws IOException {
+  /** A running daemon of 4.5.0 starts the process from the new jar, and reads these bytes. */
+  @Test
+  void greetingAndResultHaveTheFormatOfThePreviousRelease() throws IOException {
     var failure = new CheckFailure(CheckFailure.Cause.HTTP_STATUS, 503);
-    var result = new CheckResult(false, "t", Duration.ZERO, OptionalInt.empty(), failure);
+    var result = new CheckResult(false, "t", Duration.ofNanos(7), OptionalInt.empty(), failure);
     ByteArrayOutputStream pipe = new ByteArrayOutputStream();
 
-    CheckProtocol.write(new DataOutputStream(pipe), result, withCause);
+    CheckProtocol.write(new DataOutputStream(pipe), result);
 
-    var in = new DataInputStream(new ByteArrayInputStream(pipe.toByteArray()));
+    assertEquals(0x48424302, CheckProtocol.GREETING);
     assertEquals(
-        withCause ? failure : CheckFailure.UNSPECIFIED,
-        CheckProtocol.readResult(in, withCause).failure());
-    assertEquals(-1, in.read());
+        "00" + "000174" + "0000000000000007" + "000b485454505f535441545553" + "000001f7",
+        HexFormat.of().formatHex(pipe.toByteArray()));
+    var in = new DataInputStream(new ByteArrayInputStream(pipe.toByteArray()));
+    assertEquals(result, CheckProtocol.readResult(in));
   }
 
-  /** Without the option, the process answers as it does to a daemon before 4.3.0. */
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void processSendsCausesOnlyIfItIsStartedWithTheOption(boolean withOption) throws Exception {
-    List<String> command =
-        CheckProcess.launchCommand().stream()
-            .filter(it -> withOption || !it.equals("--causes"))
-            .toList();
+  @Test
+  void processSendsTheCauseOfAFailure() throws Exception {
     CompletableFuture<CheckResult> answer = new CompletableFuture<>();
     try (ServerSocket web = new ServerSocket(0, 50, LOCAL);
-        CheckSupervisor checks = supervisor(command, 300)) {
+        CheckSupervisor checks = supervisor(CheckProcess.launchCommand(), 300)) {
       serve(web, "HTTP/1.1 503 Busy\r\nContent-Length: 0\r\n\r\n");
 
       checks.submitCheck(
           check(web.getLocalPort(), "service = http\nchecktimeout = 600"), answer::complete);
 
       assertEquals(
-          withOption
-              ? new CheckFailure(CheckFailure.Cause.HTTP_STATUS, 503)
-              : CheckFailure.UNSPECIFIED,
+          new CheckFailure(CheckFailure.Cause.HTTP_STATUS, 503),
           answer.get(90, TimeUnit.SECONDS).failure());
     }
   }
@@ -167,7 +161,7 @@ class CheckSupervisorTest {
       strings = {
         "echo no class >&2; exit 1 # exit code 1: no class",
         "echo other; exec sleep 60 # version mismatch",
-        "printf 'HBC\\001'; exec sleep 60 # no response for"
+        "printf 'HBC\\002'; exec sleep 60 # no response for"
       })
   void brokenCheckProcessIsRestartedWithoutFailingAServer(String script) throws Exception {
     CompletableFuture<CheckResult> answer = new CompletableFuture<>();

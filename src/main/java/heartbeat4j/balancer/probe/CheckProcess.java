@@ -95,7 +95,8 @@ final class CheckProcess {
         resolveClassPath(System.getProperty("java.class.path")),
         // The entry point that the jar of an earlier or later release has too.
         "heartbeat4j.director.probe.HealthCheckMain",
-        CheckProtocol.CAUSES_OPTION);
+        // After a downgrade, the process of 4.5.0 needs this to speak the same protocol.
+        "--causes");
   }
 
   /** If an upgrade has removed one of the daemon's jars, the jars now installed are used. */
@@ -143,9 +144,7 @@ final class CheckProcess {
 
   private void readResultsUntilExit(Listener listener) {
     try (DataInputStream in = new DataInputStream(process.getInputStream())) {
-      int greeting = in.readInt();
-      boolean withCauses = greeting == CheckProtocol.GREETING_WITH_CAUSES;
-      if (!withCauses && greeting != CheckProtocol.GREETING) {
+      if (in.readInt() != CheckProtocol.GREETING) {
         throw new IOException("version mismatch with the daemon; run ha restart");
       }
       ready = true;
@@ -153,7 +152,7 @@ final class CheckProcess {
         active = true;
         long id = in.readLong();
         if (id != CheckProtocol.ALIVE) {
-          listener.onResult(id, CheckProtocol.readResult(in, withCauses));
+          listener.onResult(id, CheckProtocol.readResult(in));
         }
       }
     } catch (EOFException _) {

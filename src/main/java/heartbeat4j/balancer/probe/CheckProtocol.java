@@ -29,13 +29,7 @@ import java.util.stream.Stream;
  */
 final class CheckProtocol {
   /** Change it with the format: after an upgrade an old daemon may start a new process. */
-  static final int GREETING = 0x48424301;
-
-  /** Replaces {@link #GREETING} if each result ends with the cause of a failure. */
-  static final int GREETING_WITH_CAUSES = 0x48424302;
-
-  /** The argument that asks the process for causes; a daemon before 4.3.0 passes none. */
-  static final String CAUSES_OPTION = "--causes";
+  static final int GREETING = 0x48424302;
 
   /**
    * The ID of a keepalive message, which has no result and shows that the process still enforces
@@ -48,24 +42,21 @@ final class CheckProtocol {
 
   private CheckProtocol() {}
 
-  static void write(DataOutputStream out, CheckResult result, boolean withCause)
-      throws IOException {
+  static void write(DataOutputStream out, CheckResult result) throws IOException {
     out.writeBoolean(result.healthy());
     out.writeUTF(result.text());
     out.writeLong(result.duration().toNanos());
-    if (withCause) {
-      out.writeUTF(result.failure().cause().name());
-      out.writeInt(result.failure().code());
-    }
+    out.writeUTF(result.failure().cause().name());
+    out.writeInt(result.failure().code());
   }
 
-  static CheckResult readResult(DataInputStream in, boolean withCause) throws IOException {
+  static CheckResult readResult(DataInputStream in) throws IOException {
     return new CheckResult(
         in.readBoolean(),
         in.readUTF(),
         Duration.ofNanos(in.readLong()),
         OptionalInt.empty(),
-        withCause ? readFailure(in) : CheckFailure.UNSPECIFIED);
+        readFailure(in));
   }
 
   /** The process of a newer release may know more causes. */
@@ -88,7 +79,6 @@ final class CheckProtocol {
       case ServerCheck.Connect it -> writeHeader(out, 'c', it.server(), it.timeout());
       case ServerCheck.Agent it -> writeHeader(out, 'a', it.server(), it.timeout());
       case ServerCheck.Http it -> {
-        // A kind of its own keeps the format that a 4.1.0 daemon sends valid.
         writeHeader(out, it.digest().isPresent() ? 'd' : 'p', it.server(), it.timeout());
         writeStrings(out, it.scheme().name(), it.method(), it.request(), it.host());
         writeStrings(out, it.receive().orElse(""));

@@ -48,21 +48,19 @@ public final class HealthCheckMain {
           InetAddress::getAllByName,
           this::onLinkageError);
 
-  private final boolean withCauses;
   private long lastTick = System.nanoTime();
   private long stalls;
   private long ticks;
 
-  private HealthCheckMain(boolean withCauses) {
-    this.withCauses = withCauses;
-  }
+  private HealthCheckMain() {}
 
+  /** Ignores its arguments, among which a daemon of 4.5.0 passes {@code --causes}. */
   public static void main(String[] arguments) {
     // Library output must not corrupt the protocol on standard output.
     System.setOut(System.err);
     LenientTls.install();
     try {
-      new HealthCheckMain(List.of(arguments).contains(CheckProtocol.CAUSES_OPTION)).serveRequests();
+      new HealthCheckMain().serveRequests();
     } catch (IOException _) {
       Runtime.getRuntime().halt(0);
     }
@@ -84,7 +82,7 @@ public final class HealthCheckMain {
   }
 
   private void serveRequests() throws IOException {
-    out.writeInt(withCauses ? CheckProtocol.GREETING_WITH_CAUSES : CheckProtocol.GREETING);
+    out.writeInt(CheckProtocol.GREETING);
     out.flush();
     probes.scheduleRepeating(TICK, this::tick);
     DataInputStream in = new DataInputStream(new BufferedInputStream(System.in));
@@ -130,7 +128,7 @@ public final class HealthCheckMain {
     sendOrHalt(
         () -> {
           out.writeLong(id);
-          CheckProtocol.write(out, result, withCauses);
+          CheckProtocol.write(out, result);
         });
   }
 
