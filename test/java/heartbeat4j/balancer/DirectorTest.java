@@ -1,12 +1,14 @@
 package heartbeat4j.balancer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.balancer.health.ServerHealthTrackerTest;
 import heartbeat4j.balancer.health.WeightOverride;
 import heartbeat4j.balancer.model.Endpoint;
 import heartbeat4j.balancer.nft.NftProcess;
+import heartbeat4j.balancer.probe.OpensslServer;
 import heartbeat4j.balancer.runtime.DirectorContext;
 import heartbeat4j.balancer.runtime.Netfilter;
 import heartbeat4j.balancer.runtime.ProgramRunner;
@@ -14,10 +16,13 @@ import heartbeat4j.protocol.model.Moment;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -41,6 +46,7 @@ class DirectorTest {
   private static final int ANSWER_SECONDS_MAX = 20;
 
   @TempDir private Path directory;
+  private final List<String> log = new CopyOnWriteArrayList<>();
 
   private DirectorContext context() {
     return context(_ -> {});
@@ -51,7 +57,7 @@ class DirectorTest {
         "alice",
         () -> new Moment(System.nanoTime()),
         (_, _, _) -> new ProgramRunner.ProgramResult(true, ""),
-        (_, _) -> {},
+        (_, line) -> log.add(line),
         directory.resolve("settings"),
         directory.resolve("orders"),
         _ -> {},
@@ -134,6 +140,53 @@ class DirectorTest {
       diskFree.release();
       director.shutDown(true);
     }
+  }
+
+  @Test
+  void serverWithAnUnreadableCertificateEntersServiceWithAWarningUntilItStops() throws Exception {
+    try (var server = new OpensslServer(directory, OpensslServer.EMPTY_NAME)) {
+      String address = "127.0.0.1:" + server.port();
+      String service =
+          """
+          checkinterval = 1
+          virtual = 198.51.100.100:443
+              real = %s masq 5
+              service = https
+              checktimeout = 600
+          """
+              .formatted(address);
+      Director director =
+          new Director(
+              Map.of(NAME, ServerHealthTrackerTest.file(service)),
+              List.of(),
+              context(),
+              new NftProcess(List.of("false")));
+      try {
+        String warning =
+            "the health of %s is unknown beyond an answer on the TLS port; the log has the cause"
+                .formatted(address);
+        await(() -> director.summary().problems().contains(warning));
+        assertEquals(5, weight(director));
+        assertTrue(
+            log.stream().anyMatch(it -> it.contains("certificate cannot be parsed")), "" + log);
+
+        server.stop();
+
+        await(() -> weight(director) == 0 && !director.summary().problems().contains(warning));
+      } finally {
+        director.shutDown(true);
+      }
+    }
+  }
+
+  private static void await(Callable<Boolean> condition) {
+    assertTimeoutPreemptively(
+        Duration.ofMinutes(2),
+        () -> {
+          while (!condition.call()) {
+            Thread.sleep(50);
+          }
+        });
   }
 
   @Test

@@ -117,11 +117,14 @@ public final class Director implements AutoCloseable {
   /** Names the servers whose results are overdue; read on other threads. */
   private volatile Optional<String> staleResultWarning = Optional.empty();
 
-  /** The checks whose last result is unknown. */
-  private final Set<ServerCheck> checksNotRun = new LinkedHashSet<>();
-
-  /** The warning about the real servers of {@link #checksNotRun}; read on other threads. */
-  private volatile Optional<String> notRunWarning = Optional.empty();
+  private final List<CheckWarning> checkWarnings =
+      List.of(
+          new CheckWarning(
+              CheckResult::isUnknown,
+              "the health check of %s cannot run, so the last state stays in force"::formatted),
+          new CheckWarning(
+              CheckResult::isInconclusive,
+              "the health of %s is unknown beyond an answer on the TLS port"::formatted));
 
   /** See {@link #failedServices}; read on other threads. */
   private volatile Map<String, ServiceAddress> failedServices = Map.of();
@@ -238,7 +241,7 @@ public final class Director implements AutoCloseable {
       commands.startPendingFallbackCommands(down);
       updateFailedServices(down);
       updateStaleResultWarning(schedule.staleChecks(now));
-      updateNotRunWarning();
+      checkWarnings.forEach(it -> it.updateStatusText(healthTracker));
     }
     hasUncheckedServers = healthTracker.hasUncheckedServers();
     boolean complete = maintenanceScanned && !hasUncheckedServers;
@@ -274,7 +277,8 @@ public final class Director implements AutoCloseable {
 
   private void startCheck(ServerCheck check) {
     ServerCheck variant = schedule.nextCheckToRun(check);
-    Consumer<CheckResult> callback = result -> events.add(() -> onCheckResult(check, result));
+    Consumer<CheckResult> callback =
+        result -> events.add(() -> onCheckResult(check, variant, result));
     if (variant instanceof ServerCheck.Program || variant instanceof ServerCheck.Fixed) {
       probeRunner.run(variant, callback);
     } else {
@@ -292,22 +296,6 @@ public final class Director implements AutoCloseable {
     } else if (staleResultWarning.isEmpty() && before.isPresent()) {
       context.log().info("health check results are current again");
     }
-  }
-
-  private void updateNotRunWarning() {
-    checksNotRun.removeIf(check -> healthTracker.serversCheckedBy(Set.of(check)).isEmpty());
-    notRunWarning = describeChecksNotRun(checksNotRun).map(it -> it + "; the log has the cause");
-  }
-
-  private Optional<String> describeChecksNotRun(Set<ServerCheck> checks) {
-    List<Endpoint> servers = healthTracker.serversCheckedBy(checks);
-    String more = servers.size() == 1 ? "" : " and " + (servers.size() - 1) + " more servers";
-    return servers.stream()
-        .findFirst()
-        .map(
-            it ->
-                "the health check of %s%s cannot run, so the last state stays in force"
-                    .formatted(it, more));
   }
 
   private static String describeStaleResults(List<Endpoint> servers) {
@@ -350,18 +338,14 @@ public final class Director implements AutoCloseable {
     return servers;
   }
 
-  private void onCheckResult(ServerCheck check, CheckResult result) {
+  private void onCheckResult(ServerCheck check, ServerCheck variant, CheckResult result) {
     schedule.onCheckFinished(check, result);
     schedule.recordResultTime(now(), check);
-    if (result.isUnknown() && checksNotRun.add(check)) {
-      context
-          .log()
-          .warn(
-              describeChecksNotRun(Set.of(check)).orElse("a health check cannot run")
-                  + ": "
-                  + result.text());
-    } else if (!result.isUnknown()) {
-      checksNotRun.remove(check);
+    // The connect checks between two full checks must not end a warning about the full check.
+    if (variant.equals(check) || !(variant instanceof ServerCheck.Connect)) {
+      for (CheckWarning warning : checkWarnings) {
+        warning.recordResult(check, result, healthTracker).ifPresent(context.log()::warn);
+      }
     }
     publishServiceEvents(healthTracker.onCheckResult(now(), check, result));
   }
@@ -613,7 +597,7 @@ public final class Director implements AutoCloseable {
     List<String> problems = new ArrayList<>(dataPlaneWorker.snapshot().status().warnings());
     checkSupervisor.processFailure().ifPresent(problems::add);
     staleResultWarning.ifPresent(problems::add);
-    notRunWarning.ifPresent(problems::add);
+    checkWarnings.forEach(it -> it.statusText().ifPresent(problems::add));
     return problems;
   }
 

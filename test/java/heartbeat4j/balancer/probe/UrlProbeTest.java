@@ -3,7 +3,6 @@ package heartbeat4j.balancer.probe;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import heartbeat4j.balancer.model.CheckResult;
 import heartbeat4j.balancer.model.Endpoint;
@@ -37,7 +36,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 class UrlProbeTest {
   private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
   private static final Duration LONG = Duration.ofMinutes(1);
-  private static final String OPENSSL = "/usr/bin/openssl";
 
   @TempDir Path directory;
   private final List<AutoCloseable> resources = new ArrayList<>();
@@ -142,8 +140,8 @@ class UrlProbeTest {
   void httpsSiteBehindARedirectFailsOnlyWithAServerErrorAfterItHasPassed(String host)
       throws IOException, InterruptedException {
     Files.writeString(directory.resolve("page"), "HTTP/1.0 503 Busy\r\n\r\n");
-    Process site = startHttps("/CN=shop.test");
-    String location = "https://%s:%d/page".formatted(host, portOf(site));
+    OpensslServer site = startHttps("/CN=shop.test");
+    String location = "https://%s:%d/page".formatted(host, site.port());
     int port = serve("HTTP/1.1 301 Moved\r\nLocation: " + location).getLocalPort();
     String url = "http://shop.test:" + port + "/page";
 
@@ -152,16 +150,15 @@ class UrlProbeTest {
     assertEquals("passes: HTTP 301 to HTTPS, then HTTP 401", check(url));
     Files.writeString(directory.resolve("page"), "HTTP/1.0 503 Busy\r\n\r\n");
     assertEquals("HTTP_STATUS: HTTP 301 to HTTPS, then HTTP 503", check(url));
-    site.destroyForcibly().waitFor();
+    site.stop();
     assertEquals("ONLY_REDIRECT: HTTP 301 to HTTPS, then connection refused", check(url));
   }
 
   /** In a health check process, because the JVM of the tests must keep its own TLS settings. */
   @Test
-  void serverWithAnEmptyIssuerAndOnlyRsaKeyExchangePasses()
-      throws IOException, InterruptedException {
+  void serverWithOnlyRsaKeyExchangePasses() throws IOException, InterruptedException {
     Files.writeString(directory.resolve("page"), "HTTP/1.0 200 OK\r\n\r\n");
-    int port = portOf(startHttps("/", "-tls1_2", "-cipher", "AES128-GCM-SHA256"));
+    int port = startHttps("/CN=shop.test", "-tls1_2", "-cipher", "AES128-GCM-SHA256").port();
     CompletableFuture<CheckResult> result = new CompletableFuture<>();
 
     try (CheckSupervisor supervisor = new CheckSupervisor((_, _) -> {})) {
@@ -175,7 +172,7 @@ class UrlProbeTest {
   @Test
   void trailingDotIsNotSentAsTheServerName() throws IOException, InterruptedException {
     Files.writeString(directory.resolve("page"), "HTTP/1.0 200 OK\r\n\r\n");
-    int port = portOf(startHttps("/CN=shop.test"));
+    int port = startHttps("/CN=shop.test").port();
 
     assertEquals("passes: HTTP 200", check("https://shop.test.:" + port + "/page"));
   }
@@ -211,34 +208,10 @@ class UrlProbeTest {
     }
   }
 
-  /** Serves the files of the directory as complete responses, with a self-signed certificate. */
-  private Process startHttps(String subject, String... options)
+  private OpensslServer startHttps(String subject, String... options)
       throws IOException, InterruptedException {
-    assumeTrue(Files.isExecutable(Path.of(OPENSSL)), "needs openssl");
-    String request = "req -x509 -newkey rsa:2048 -nodes -keyout key -out cert -subj " + subject;
-    assertEquals(0, openssl(request + " -addext subjectAltName=DNS:other.test").waitFor());
-    return openssl(
-        "s_server -accept 127.0.0.1:0 -key key -cert cert -HTTP " + String.join(" ", options));
-  }
-
-  private Process openssl(String arguments) throws IOException {
-    Process process =
-        new ProcessBuilder((OPENSSL + " " + arguments).split(" ", 0))
-            .directory(directory.toFile())
-            .redirectError(ProcessBuilder.Redirect.DISCARD)
-            .start();
-    resources.add(process::destroyForcibly);
-    return process;
-  }
-
-  private static int portOf(Process server) {
-    String line =
-        server
-            .inputReader()
-            .lines()
-            .filter(it -> it.startsWith("ACCEPT"))
-            .findFirst()
-            .orElseThrow();
-    return Integer.parseInt(line.substring(line.lastIndexOf(':') + 1));
+    OpensslServer server = new OpensslServer(directory, subject, options);
+    resources.add(server);
+    return server;
   }
 }

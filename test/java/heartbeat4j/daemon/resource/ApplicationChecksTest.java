@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import heartbeat4j.balancer.probe.OpensslServer;
 import heartbeat4j.config.model.ApplicationCheck;
 import heartbeat4j.linux.process.ScriptRunner;
 import heartbeat4j.protocol.model.ScriptText;
@@ -102,6 +103,23 @@ class ApplicationChecksTest {
       result = run(url, LONG);
       checks.abort(JOB);
       assertEquals("UNKNOWN aborted", result.join());
+    }
+  }
+
+  @Test
+  void unreadableCertificateGivesAWarningAndAStoppedServerStillFails(@TempDir Path directory)
+      throws Exception {
+    try (var server = new OpensslServer(directory, OpensslServer.EMPTY_NAME)) {
+      var url = new ApplicationCheck.Url(URI.create("https://127.0.0.1:" + server.port() + "/"));
+      CompletableFuture<ScriptResult> result = new CompletableFuture<>();
+
+      checks.run(JOB, url, Map.of(), LONG, result::complete);
+
+      assertEquals(ResourceStatus.RUNNING, ResourceStatus.ofApplicationCheck(result.join()));
+      String warning = ApplicationChecks.warningOf(result.join()).orElseThrow();
+      assertTrue(warning.contains("certificate cannot be parsed (Empty issuer"), warning);
+      server.stop();
+      assertEquals("FAILED connection refused", run(url, LONG).join());
     }
   }
 

@@ -28,6 +28,8 @@ public record CheckFailure(Cause cause, int code) {
     NOT_RUN("health check could not run"),
     /** A monitor's URL redirects to an HTTPS site that cannot be tested. */
     ONLY_REDIRECT("only a redirect"),
+    /** The JDK cannot parse the server's certificate; see {@link CheckResult#isInconclusive}. */
+    UNREADABLE_CERTIFICATE("unreadable certificate"),
     OTHER("health check failed");
 
     private final String phrase;

@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
  * @param text the observed outcome, such as "HTTP 500" or "connection refused"
  * @param duration the check's duration; zero for a passive check of client connections
  * @param weight the weight that a check command has chosen for the server
- * @param failure has no meaning if the server is healthy
+ * @param failure has no meaning if the server is healthy, except for {@link #isInconclusive}
  */
 public record CheckResult(
     boolean healthy, String text, Duration duration, OptionalInt weight, CheckFailure failure) {
@@ -31,6 +31,16 @@ public record CheckResult(
   /** Whether the check could not run, and so says nothing about the server. */
   public boolean isUnknown() {
     return !healthy && failure.cause() == CheckFailure.Cause.NOT_RUN;
+  }
+
+  /**
+   * Whether the server has answered, but its certificate has prevented the rest of the check. Such
+   * a result is healthy, because it recurs with every check: if it only kept the last state, the
+   * server would never enter service after a start of the load balancer, nor return after an
+   * outage.
+   */
+  public boolean isInconclusive() {
+    return failure.cause() == CheckFailure.Cause.UNREADABLE_CERTIFICATE;
   }
 
   /** Returns a server's text as one short line, safe for a terminal, the log and a mail header. */

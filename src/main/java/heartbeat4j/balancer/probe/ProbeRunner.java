@@ -7,6 +7,7 @@ import heartbeat4j.balancer.model.Endpoint;
 import heartbeat4j.balancer.model.ServerCheck;
 import heartbeat4j.balancer.model.ServerCheck.Alternating;
 import heartbeat4j.balancer.model.ServerCheck.Fixed;
+import heartbeat4j.balancer.model.SqlDriver;
 import heartbeat4j.balancer.runtime.ProgramRunner;
 import heartbeat4j.linux.threads.CachedPool;
 import heartbeat4j.linux.threads.Threads;
@@ -22,6 +23,7 @@ import java.net.Socket;
 import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.nio.file.NoSuchFileException;
+import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
@@ -186,7 +188,7 @@ public final class ProbeRunner implements AutoCloseable {
         complete(
             task.state() == Future.State.SUCCESS
                 ? task.resultNow()
-                : handleProbeException(task.exceptionNow()));
+                : handleProbeException(check, task.exceptionNow()));
       }
     }
 
@@ -235,7 +237,7 @@ public final class ProbeRunner implements AutoCloseable {
     }
   }
 
-  private ProbeOutcome handleProbeException(Throwable e) {
+  private ProbeOutcome handleProbeException(ServerCheck check, Throwable e) {
     if (e instanceof LinkageError error) {
       onLinkageError.accept(error);
       return ProbeOutcome.failure(Cause.NOT_RUN, "a class cannot be loaded: " + e);
@@ -244,7 +246,32 @@ public final class ProbeRunner implements AutoCloseable {
       return ProbeSockets.NO_ANSWER;
     }
     Throwable cause = ioCause(e);
-    return ProbeOutcome.failure(classify(cause), describeFailure(cause));
+    String text = describeFailure(cause);
+    if (!isUnreadableCertificate(cause)) {
+      return ProbeOutcome.failure(classify(cause), text);
+    }
+    // A server whose certificate has to be verified must not enter service without that.
+    return verifiesCertificate(check)
+        ? ProbeOutcome.failure(Cause.NOT_RUN, text)
+        : new ProbeOutcome(
+            true, text, OptionalInt.empty(), new CheckFailure(Cause.UNREADABLE_CERTIFICATE));
+  }
+
+  /** Only the text distinguishes this error from a certificate that a CA file rejects. */
+  private static boolean isUnreadableCertificate(Throwable e) {
+    return e instanceof SSLHandshakeException
+        && e.getCause() instanceof CertificateException
+        && String.valueOf(e.getMessage()).contains("Failed to parse server certificates");
+  }
+
+  /** A JDBC driver makes its own TLS connection, without the CA file. */
+  private static boolean verifiesCertificate(ServerCheck check) {
+    return switch (check) {
+      case ServerCheck.Http it -> it.trust().caFile().isPresent();
+      case ServerCheck.Exchange it ->
+          it.trust().caFile().isPresent() && SqlDriver.of(it.kind()).isEmpty();
+      default -> false;
+    };
   }
 
   /** The JDK reports some errors of a socket only by the text of strerror(3). */
@@ -288,6 +315,9 @@ public final class ProbeRunner implements AutoCloseable {
       case NoRouteToHostException _ -> "no route to the server";
       case SSLException _ when message.contains("unrecognized SSL message") ->
           "TLS handshake failed: the server does not speak TLS on this port";
+      case SSLException _ when isUnreadableCertificate(e) ->
+          "the server's certificate cannot be parsed (%s); replace the certificate"
+              .formatted(e.getCause().getMessage());
       case SSLHandshakeException _ -> "TLS handshake failed: " + message;
       case SSLException _ -> "TLS error: " + message;
       case PortUnreachableException _ -> "connection refused";

@@ -47,6 +47,9 @@ public final class ApplicationChecks implements AutoCloseable {
   /** The output of a URL check that has passed with nothing but a redirect to HTTPS. */
   private static final String ONLY_REDIRECT = "only a redirect";
 
+  /** The output of a URL check that has ended at the server's certificate. */
+  private static final String UNREADABLE_CERTIFICATE = "unreadable certificate";
+
   private static final Set<Cause> CAUSES_WHEN_FULL =
       Set.of(Cause.TIMEOUT, Cause.CLOSED, Cause.RESET, Cause.TLS);
 
@@ -153,7 +156,8 @@ public final class ApplicationChecks implements AutoCloseable {
       return notRun(result.text());
     }
     if (result.healthy()) {
-      return new ScriptResult(0, false, "", result.text());
+      return new ScriptResult(
+          0, false, result.isInconclusive() ? UNREADABLE_CERTIFICATE : "", result.text());
     }
     return result.failure().cause() == Cause.ONLY_REDIRECT
         ? new ScriptResult(0, false, ONLY_REDIRECT, result.text())
@@ -177,6 +181,7 @@ public final class ApplicationChecks implements AutoCloseable {
               DISABLED,
               NOT_RUN,
               ONLY_REDIRECT,
+              UNREADABLE_CERTIFICATE,
               OTHER ->
               FailureCause.Kind.CHECK_FAILED;
         };
@@ -185,11 +190,15 @@ public final class ApplicationChecks implements AutoCloseable {
 
   /** Why a check that has passed proves little, with the remedy. */
   public static Optional<String> warningOf(ScriptResult result) {
-    return result.output().equals(ONLY_REDIRECT)
-        ? Optional.of(
-            "it tests only a redirect (%s); give url= the HTTPS address of the site"
-                .formatted(result.errorLine()))
-        : Optional.empty();
+    return switch (result.output()) {
+      case ONLY_REDIRECT ->
+          Optional.of(
+              "it tests only a redirect (%s); give url= the HTTPS address of the site"
+                  .formatted(result.errorLine()));
+      case UNREADABLE_CERTIFICATE ->
+          Optional.of("it tests only that the server answers, because " + result.errorLine());
+      default -> Optional.empty();
+    };
   }
 
   private CompletableFuture<CheckResult> submitOnce(ServerCheck check) {
