@@ -149,7 +149,8 @@ class ArchitectureTest {
                                       daemon.config tools.common tools.admin
       tools.decode                    protocol.model.message protocol.wire.auth protocol.wire
       tools.demo                      protocol.model.step linux daemon.history
-      tools.remote                    linux config.model daemon.control daemon.config
+      tools.remote                    protocol.membership linux config.model daemon.control \
+                                      daemon.config
       tools.report                    protocol.* linux config.* balancer.config daemon.control \
                                       daemon.config tools.common tools.remote
       tools.agent                     protocol.* linux.* config.diagnostics config.* \
