@@ -37,9 +37,9 @@ class UnreadableCertificateTest {
     "service = https, -tls1_3",
     "service = tls, -tls1_3",
     "service = imaps, -tls1_3",
-    "service = imaps;login = \"a\";passwd = \"b\", -tls1_3",
+    "service = imaps;login = \"a\";passwd = \"secret\", -tls1_3",
     "service = pops, -tls1_3",
-    "service = pops;login = \"a\";passwd = \"b\", -tls1_2",
+    "service = pops;login = \"a\";passwd = \"secret\", -tls1_2",
     "service = ldaps;request = \"dc=test\", -tls1_3"
   })
   void checkIsInconclusiveWhileTheServerAnswersAndFailsAfterwards(String lines, String version)
