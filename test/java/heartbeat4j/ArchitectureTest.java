@@ -143,8 +143,9 @@ class ArchitectureTest {
                                       daemon.history tools.common
       tools.status                    protocol.model protocol.model.resource protocol.model.status \
                                       daemon.control.* tools.common tools.history
-      tools.config                    protocol.model.status config.diagnostics config.* \
-                                      daemon.control.* daemon.config tools.migrate.* tools.common
+      tools.config                    protocol.model protocol.model.status config.diagnostics \
+                                      config.* daemon.control.* daemon.config tools.migrate.* \
+                                      tools.common
       tools.plan                      protocol.* config.diagnostics config.* daemon.control.* \
                                       daemon.config tools.common tools.admin
       tools.decode                    protocol.model.message protocol.wire.auth protocol.wire
@@ -176,6 +177,7 @@ class ArchitectureTest {
   private static final String LIBRARIES =
       """
       *                   java.lang java.security java.time java.util com.google.errorprone
+      protocol.model      java.nio.charset
       protocol.wire       java.io java.nio org.apache.commons.compress
       protocol.wire.auth  java.nio.charset org.bouncycastle
       linux               java.io java.net java.nio org.apache.commons.exec

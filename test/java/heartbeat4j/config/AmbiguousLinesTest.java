@@ -52,7 +52,9 @@ class AmbiguousLinesTest {
 
   @Test
   void nonBreakingSpaceOfAWindowsCharsetIsNamed() {
-    assertWarning(7, "non-breaking", accepted(TestConfig.haCfWith("notify /bin/true a\u00a0b\n")));
+    assertWarning(7, "byte 0xA0", accepted(TestConfig.haCfWith("notify /bin/true a\u00a0b\n")));
+    assertEquals(
+        List.of(), TestConfig.warnings(TestConfig.haCfWith("notify /bin/true gr\u00fcn\n")));
   }
 
   @Test

@@ -2,14 +2,19 @@ package heartbeat4j.config;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.balancer.config.DirectorFileParser;
+import heartbeat4j.balancer.config.FakeHostResolver;
+import heartbeat4j.balancer.model.DirectorFile;
 import heartbeat4j.config.explain.Explanation;
 import heartbeat4j.config.model.Configuration;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -56,7 +61,34 @@ class FileEncodingTest {
   }
 
   @ParameterizedTest
-  @EnumSource
+  @EnumSource(names = {"UTF_16", "UTF_16_BIG_ENDIAN"})
+  void utf16WithoutAByteOrderMarkIsRefusedWithTheRemedy(TextFileFormat saved) {
+    String refusal =
+        ":1: the file has a zero byte at its beginning, so it is not plain text; save it as"
+            + " UTF-8";
+
+    ConfigResult result = saved.validate();
+    DirectorFile.Read balancer =
+        DirectorFileParser.parse(
+            saved.file("checktimeout = 3\n").orElseThrow(), new FakeHostResolver());
+
+    assertInstanceOf(ConfigResult.Rejected.class, result);
+    assertEquals(
+        List.of(
+            "authkeys" + refusal,
+            "ha.cf" + refusal,
+            "haresources" + refusal,
+            "ldirectord.cf" + refusal),
+        Stream.concat(result.problems().stream(), balancer.problems().stream())
+            .map(Object::toString)
+            .sorted()
+            .toList());
+  }
+
+  @ParameterizedTest
+  @EnumSource(
+      mode = EnumSource.Mode.EXCLUDE,
+      names = {"UTF_16", "UTF_16_BIG_ENDIAN"})
   void configurationIsIndependentOfEncodingAndLineEndings(TextFileFormat saved) {
     Configuration plain = TestConfig.assertAccepted(TextFileFormat.PLAIN.validate());
 

@@ -4,6 +4,7 @@ import heartbeat4j.config.diagnostics.Problems;
 import heartbeat4j.config.diagnostics.Problems.Place;
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.syntax.Typography;
+import heartbeat4j.protocol.model.Utf8Text;
 import java.util.regex.Pattern;
 
 /**
@@ -50,7 +51,7 @@ final class AmbiguousLines {
     if (place.isCommentSignReported()) {
       return;
     }
-    if (!SPACE_AT_END.matcher(ConfigText.decodeUtf8(code)).find()) {
+    if (!SPACE_AT_END.matcher(Utf8Text.decode(code)).find()) {
       place.warn(
           "# starts a comment even inside a word, so the rest of the line is ignored; put a space"
               + " before a comment, and use a value without # (in a URL, write %%23)");

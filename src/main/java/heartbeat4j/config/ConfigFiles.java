@@ -60,7 +60,7 @@ public record ConfigFiles(
     ConfigDraft draft =
         new ConfigDraft(HA_CF, hostFacts, problems, localNodeName(hostFacts, problems));
     validateAndNormalize(problems, HA_CF, haCf).ifPresent(text -> HaCfParser.parse(draft, text));
-    if (haCf.isPresent()) {
+    if (normalized(haCf).isPresent()) {
       CrossChecks.run(draft);
     }
     haCf.ifPresent(_ -> checkPermissions(problems, hostFacts, HA_CF));
@@ -110,7 +110,9 @@ public record ConfigFiles(
   }
 
   private static Optional<String> normalized(Optional<String> text) {
-    return text.filter(it -> it.length() <= BYTES_MAX).map(PlainText::normalize);
+    return text.filter(it -> it.length() <= BYTES_MAX)
+        .map(PlainText::normalize)
+        .filter(it -> PlainText.findRefusal(it).isEmpty());
   }
 
   /** A heartbeat carries a limited number of groups; further groups get no votes. */
@@ -158,7 +160,10 @@ public record ConfigFiles(
               "the file has a byte order mark, UTF-16 encoding or CR line ends;"
                   + " heartbeat4j accepts that, but Heartbeat 3 does not");
     }
-    return text.map(PlainText::normalize);
+    text.map(PlainText::normalize)
+        .flatMap(PlainText::findRefusal)
+        .ifPresent(it -> problems.at(file, 1).error("%s", it));
+    return normalized(text);
   }
 
   /** Checks the permissions of ha.cf or haresources, which name programs that root runs. */

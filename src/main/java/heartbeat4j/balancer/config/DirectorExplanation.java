@@ -5,7 +5,6 @@ import static heartbeat4j.config.secrets.MessageMasker.maskCommand;
 import heartbeat4j.balancer.model.DataPlaneKind;
 import heartbeat4j.balancer.model.DirectorFile;
 import heartbeat4j.balancer.model.Endpoint;
-import heartbeat4j.balancer.model.FileText;
 import heartbeat4j.balancer.model.ForwardingMethod;
 import heartbeat4j.balancer.model.RealServer;
 import heartbeat4j.balancer.model.ServerCheck;
@@ -14,6 +13,7 @@ import heartbeat4j.balancer.model.VirtualService;
 import heartbeat4j.balancer.nft.PassiveHealthCheck;
 import heartbeat4j.balancer.nft.SharedServers;
 import heartbeat4j.protocol.model.Formats;
+import heartbeat4j.protocol.model.Utf8Text;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -248,7 +248,7 @@ public final class DirectorExplanation {
   }
 
   private static String describeReceivePattern(Optional<String> receive) {
-    return receive.map(text -> ", and matches \"" + FileText.decode(text) + "\"").orElse("");
+    return receive.map(text -> ", and matches \"" + Utf8Text.decode(text) + "\"").orElse("");
   }
 
   private static String describeBriefly(VirtualService service) {

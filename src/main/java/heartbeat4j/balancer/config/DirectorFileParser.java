@@ -6,6 +6,7 @@ import heartbeat4j.config.diagnostics.Problems;
 import heartbeat4j.config.secrets.ConfigFormat;
 import heartbeat4j.config.secrets.MessageMasker;
 import heartbeat4j.config.secrets.PublicWords;
+import heartbeat4j.config.syntax.PlainText;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -29,6 +30,10 @@ public final class DirectorFileParser {
    */
   public static Read parse(String text, HostResolver host, ServiceCache cache) {
     Problems problems = newProblems(newMasker(text));
+    PlainText.findRefusal(text).ifPresent(it -> problems.at(1).error("%s", it));
+    if (problems.hasErrors()) {
+      return new Read.Refused(problems.toSortedList());
+    }
     CachingHostResolver resolver = new CachingHostResolver(host);
     ServiceCache.SplitFile split = cache.splitOffCachedServices(text);
     SectionParser sections = SectionParser.parse(split.textToParse, problems, resolver);

@@ -1,7 +1,6 @@
 package heartbeat4j.balancer.config;
 
 import heartbeat4j.balancer.model.Endpoint;
-import heartbeat4j.balancer.model.FileText;
 import heartbeat4j.balancer.model.ReceivePattern;
 import heartbeat4j.balancer.model.ServerCheck;
 import heartbeat4j.balancer.model.ServerCheck.Credentials;
@@ -12,6 +11,7 @@ import heartbeat4j.balancer.model.ServiceKind;
 import heartbeat4j.balancer.model.StatusCodes;
 import heartbeat4j.balancer.model.TlsTrust;
 import heartbeat4j.config.diagnostics.Problems;
+import heartbeat4j.protocol.model.Utf8Text;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Optional;
@@ -312,7 +312,7 @@ final class ServerCheckBuilder {
   /** The server must get the file's bytes, and these libraries encode their text as UTF-8. */
   private static String decodeIfClientUsesUtf8(ServiceKind kind, String value) {
     return switch (kind) {
-      case LDAP, LDAPS, MYSQL, ORACLE, PGSQL, RADIUS, REDIS, SIP -> FileText.decode(value);
+      case LDAP, LDAPS, MYSQL, ORACLE, PGSQL, RADIUS, REDIS, SIP -> Utf8Text.decode(value);
       default -> value;
     };
   }

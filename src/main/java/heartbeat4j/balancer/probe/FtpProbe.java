@@ -1,10 +1,10 @@
 package heartbeat4j.balancer.probe;
 
 import heartbeat4j.balancer.model.CheckFailure.Cause;
-import heartbeat4j.balancer.model.FileText;
 import heartbeat4j.balancer.model.ServerCheck.Credentials;
 import heartbeat4j.balancer.model.ServerCheck.Exchange;
 import heartbeat4j.balancer.probe.ProbeRunner.ProbeOutcome;
+import heartbeat4j.protocol.model.Utf8Text;
 import java.io.IOException;
 import java.io.InputStream;
 import org.apache.commons.net.ftp.FTPClient;
@@ -44,7 +44,7 @@ final class FtpProbe {
               check.request() + " exists" + (wanted.isEmpty() ? "" : " and matches"))
           : ProbeOutcome.failure(
               Cause.MISMATCH,
-              "%s does not match \"%s\"".formatted(check.request(), FileText.decode(wanted)));
+              "%s does not match \"%s\"".formatted(check.request(), Utf8Text.decode(wanted)));
     }
   }
 }

@@ -4,10 +4,10 @@ import static heartbeat4j.protocol.model.Invariants.check;
 
 import heartbeat4j.balancer.model.CheckFailure;
 import heartbeat4j.balancer.model.CheckFailure.Cause;
-import heartbeat4j.balancer.model.FileText;
 import heartbeat4j.balancer.model.ServerCheck.Http;
 import heartbeat4j.balancer.model.ServerCheck.Scheme;
 import heartbeat4j.balancer.probe.ProbeRunner.ProbeOutcome;
+import heartbeat4j.protocol.model.Utf8Text;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.Socket;
@@ -221,7 +221,7 @@ final class HttpProbe {
         ? ProbeOutcome.success("HTTP " + code + ", the page matches")
         : ProbeOutcome.failure(
             Cause.MISMATCH,
-            "HTTP %d, but the page does not match \"%s\"".formatted(code, FileText.decode(wanted)));
+            "HTTP %d, but the page does not match \"%s\"".formatted(code, Utf8Text.decode(wanted)));
   }
 
   private static InputStream body(ClassicHttpResponse response) throws IOException {

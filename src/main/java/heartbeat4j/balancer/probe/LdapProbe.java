@@ -1,11 +1,11 @@
 package heartbeat4j.balancer.probe;
 
 import heartbeat4j.balancer.model.CheckFailure.Cause;
-import heartbeat4j.balancer.model.FileText;
 import heartbeat4j.balancer.model.ReceivePattern;
 import heartbeat4j.balancer.model.ServerCheck.Credentials;
 import heartbeat4j.balancer.model.ServerCheck.Exchange;
 import heartbeat4j.balancer.probe.ProbeRunner.ProbeOutcome;
+import heartbeat4j.protocol.model.Utf8Text;
 import java.util.Hashtable;
 import javax.naming.Context;
 import javax.naming.NameNotFoundException;
@@ -42,7 +42,7 @@ final class LdapProbe {
           ? ProbeOutcome.success("entry \"" + name + '"')
           : ProbeOutcome.failure(
               Cause.MISMATCH,
-              "entry \"%s\" does not match \"%s\"".formatted(name, FileText.decode(wanted)));
+              "entry \"%s\" does not match \"%s\"".formatted(name, Utf8Text.decode(wanted)));
     } catch (NameNotFoundException _) {
       return ProbeOutcome.failure("no entry \"" + check.request() + '"');
     } finally {

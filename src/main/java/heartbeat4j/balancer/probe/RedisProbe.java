@@ -1,10 +1,10 @@
 package heartbeat4j.balancer.probe;
 
 import heartbeat4j.balancer.model.CheckFailure.Cause;
-import heartbeat4j.balancer.model.FileText;
 import heartbeat4j.balancer.model.ServerCheck.Credentials;
 import heartbeat4j.balancer.model.ServerCheck.Exchange;
 import heartbeat4j.balancer.probe.ProbeRunner.ProbeOutcome;
+import heartbeat4j.protocol.model.Utf8Text;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
@@ -44,7 +44,7 @@ final class RedisProbe {
               command + " succeeded" + (wanted.isEmpty() ? "" : ", the reply matches"))
           : ProbeOutcome.failure(
               Cause.MISMATCH,
-              "the reply to %s does not match \"%s\"".formatted(command, FileText.decode(wanted)));
+              "the reply to %s does not match \"%s\"".formatted(command, Utf8Text.decode(wanted)));
     }
   }
 

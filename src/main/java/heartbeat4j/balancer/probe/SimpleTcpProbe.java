@@ -5,10 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import heartbeat4j.balancer.model.CheckFailure.Cause;
 import heartbeat4j.balancer.model.CheckResult;
-import heartbeat4j.balancer.model.FileText;
 import heartbeat4j.balancer.model.ServerCheck.Exchange;
 import heartbeat4j.balancer.probe.ProbeRunner.ProbeOutcome;
 import heartbeat4j.linux.threads.Threads;
+import heartbeat4j.protocol.model.Utf8Text;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -170,7 +170,7 @@ final class SimpleTcpProbe {
       }
       if (mismatch.isEmpty()) {
         String reason =
-            "answer \"%s\" does not match \"%s\"".formatted(text, FileText.decode(wanted));
+            "answer \"%s\" does not match \"%s\"".formatted(text, Utf8Text.decode(wanted));
         mismatch = Optional.of(ProbeOutcome.failure(Cause.MISMATCH, reason));
         sockets.setTimeoutOutcome(mismatch.get());
       }

@@ -1,6 +1,6 @@
 package heartbeat4j.config.model;
 
-import java.nio.charset.StandardCharsets;
+import heartbeat4j.protocol.model.Utf8Text;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -121,14 +121,8 @@ public final class ConfigText {
 
   public static String printable(String text) {
     StringBuilder escaped = new StringBuilder();
-    decodeUtf8(text).codePoints().forEach(c -> appendEscaped(c, escaped));
+    Utf8Text.decode(text).codePoints().forEach(c -> appendEscaped(c, escaped));
     return escaped.toString();
-  }
-
-  /** Returns the text unchanged if it is not UTF-8. */
-  public static String decodeUtf8(String bytes) {
-    String text = new String(bytes.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
-    return text.indexOf('\ufffd') >= 0 ? bytes : text;
   }
 
   private static void appendEscaped(int character, StringBuilder escaped) {

@@ -2,6 +2,7 @@ package heartbeat4j.config.syntax;
 
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 
 /**
  * Normalises text saved by Windows and classic Mac OS programs into plain lines. As in all
@@ -15,12 +16,24 @@ public final class PlainText {
   private PlainText() {}
 
   /**
-   * Removes a byte order mark, converts UTF-16 to UTF-8, and converts CR-only line ends to
-   * newlines. Plain text is returned unchanged.
+   * Removes a byte order mark, converts UTF-16 that has one to UTF-8, and converts CR-only line
+   * ends to newlines. Plain text is returned unchanged.
    */
   public static String normalize(String bytes) {
     String text = decode(bytes);
     return text.indexOf('\n') < 0 ? text.replace('\r', '\n') : text;
+  }
+
+  /**
+   * Why normalised text cannot be read, with the remedy. A zero byte ends its line, so a file in
+   * UTF-16 without a byte order mark could otherwise pass for an empty one.
+   */
+  public static Optional<String> findRefusal(String text) {
+    if (text.chars().limit(2).noneMatch(c -> c == 0)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "the file has a zero byte at its beginning, so it is not plain text; save it as UTF-8");
   }
 
   private static String decode(String bytes) {
@@ -30,21 +43,8 @@ public final class PlainText {
       return decode(bytes.substring(2), StandardCharsets.UTF_16LE);
     } else if (bytes.startsWith(BOM_UTF_16BE)) {
       return decode(bytes.substring(2), StandardCharsets.UTF_16BE);
-    } else if (looksLikeUtf16(bytes, 0)) {
-      return decode(bytes, StandardCharsets.UTF_16LE);
-    } else if (looksLikeUtf16(bytes, 1)) {
-      return decode(bytes, StandardCharsets.UTF_16BE);
     }
     return bytes;
-  }
-
-  /** Detects UTF-16 without a byte order mark: every other one of the first four bytes is 0. */
-  private static boolean looksLikeUtf16(String bytes, int lowByteIndex) {
-    return bytes.length() >= 4
-        && bytes.charAt(lowByteIndex) != 0
-        && bytes.charAt(lowByteIndex + 2) != 0
-        && bytes.charAt(1 - lowByteIndex) == 0
-        && bytes.charAt(3 - lowByteIndex) == 0;
   }
 
   private static String decode(String bytes, Charset charset) {

@@ -1,9 +1,6 @@
 package heartbeat4j.config.syntax;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import java.nio.charset.Charset;
+import heartbeat4j.protocol.model.Utf8Text;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -33,9 +30,12 @@ public final class Typography {
               + "[\\p{Pi}\\p{Pf}\\p{Pd}\\u201a\\u201e\\u2212\\uff01-\\uff5e&&\\P{ASCII}]"
               + "(?![\\p{L}&&\\P{ASCII}])");
 
-  /** Adjacent bytes above 127, other than a run of spaces, are letters of an unknown charset. */
-  private static final Pattern FOREIGN_TEXT =
-      Pattern.compile("(?!\\xa0+(?!\\P{ASCII}))\\P{ASCII}{2,}");
+  /**
+   * These bytes are no letters in ISO 8859; next to another byte above 127, they may be part of
+   * one.
+   */
+  private static final Pattern STRAY_BYTE =
+      Pattern.compile("(?<!\\P{ASCII})[\\x80-\\xa0]++(?!\\P{ASCII})");
 
   private Typography() {}
 
@@ -46,7 +46,23 @@ public final class Typography {
 
   /** For free text, in which typographic punctuation may be intended. */
   public static Optional<String> describeInvisibleCharacter(String line) {
-    return find(INVISIBLE, line).map(Typography::describeInvisible);
+    if (PLAIN.matcher(line).matches()) {
+      return Optional.empty();
+    }
+    return Utf8Text.tryDecode(line).isPresent()
+        ? find(INVISIBLE, line).map(Typography::describeInvisible)
+        : describeStrayByte(line);
+  }
+
+  private static Optional<String> describeStrayByte(String line) {
+    String message =
+        "the line contains the byte 0x%02X, which is not UTF-8 and may be a pasted space, dash or"
+            + " quotation mark; type the line again";
+    return STRAY_BYTE
+        .matcher(line)
+        .results()
+        .findFirst()
+        .map(it -> message.formatted((int) it.group().charAt(0)));
   }
 
   private static String describeInvisible(int character) {
@@ -78,17 +94,7 @@ public final class Typography {
     if (PLAIN.matcher(line).matches()) {
       return Optional.empty();
     }
-    Matcher found = characters.matcher(decode(line));
+    Matcher found = characters.matcher(Utf8Text.decode(line));
     return found.find() ? Optional.of(found.group().codePointAt(0)) : Optional.empty();
-  }
-
-  /** A line that is not UTF-8 was most likely saved on Windows. */
-  private static String decode(String bytes) {
-    String text = new String(bytes.getBytes(ISO_8859_1), UTF_8);
-    if (text.indexOf('\ufffd') < 0) {
-      return text;
-    }
-    String isolated = FOREIGN_TEXT.matcher(bytes).replaceAll("?");
-    return new String(isolated.getBytes(ISO_8859_1), Charset.forName("windows-1252"));
   }
 }

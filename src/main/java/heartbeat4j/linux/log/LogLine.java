@@ -1,10 +1,8 @@
 package heartbeat4j.linux.log;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import heartbeat4j.protocol.model.Notice.Level;
 import heartbeat4j.protocol.model.ScriptText;
+import heartbeat4j.protocol.model.Utf8Text;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -36,13 +34,7 @@ record LogLine(Instant when, Level level, String text, String kind) {
   private static String sanitize(String text) {
     String bounded =
         text.length() > TEXT_CHARS_MAX ? text.substring(0, TEXT_CHARS_MAX) + " [cut off]" : text;
-    return escapeControls(decodeUtf8(ScriptText.concealArguments(bounded)));
-  }
-
-  /** In text from the configuration, each character stands for one byte. */
-  private static String decodeUtf8(String text) {
-    String decoded = new String(text.getBytes(ISO_8859_1), UTF_8);
-    return new String(decoded.getBytes(UTF_8), ISO_8859_1).equals(text) ? decoded : text;
+    return escapeControls(Utf8Text.decode(ScriptText.concealArguments(bounded)));
   }
 
   private static String escapeControls(String text) {

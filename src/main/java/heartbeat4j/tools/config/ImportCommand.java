@@ -4,8 +4,10 @@ import heartbeat4j.config.ConfigFiles;
 import heartbeat4j.config.diagnostics.ProblemDigest;
 import heartbeat4j.config.diagnostics.Severity;
 import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.config.syntax.PlainText;
 import heartbeat4j.daemon.config.DirectorFiles;
 import heartbeat4j.daemon.config.HostName;
+import heartbeat4j.protocol.model.Utf8Text;
 import heartbeat4j.tools.migrate.ImportResult;
 import heartbeat4j.tools.migrate.KeepalivedImport;
 import heartbeat4j.tools.migrate.KeepalivedImport.Input;
@@ -134,7 +136,7 @@ public final class ImportCommand implements Callable<Integer> {
           PrintWriter err = spec.commandLine().getErr();
           Remark.grouped(ready.notes()).forEach(err::println);
           printRemainingTasks(err, ready);
-          String text = ConfigText.decodeUtf8(String.join("", ready.files().values()));
+          String text = Utf8Text.decode(String.join("", ready.files().values()));
           if (!System.out.charset().newEncoder().canEncode(text)) {
             err.println("some characters cannot be printed in this locale; write the file with -o");
           }
@@ -231,7 +233,12 @@ public final class ImportCommand implements Callable<Integer> {
     if (bytes.length > bytesMax) {
       throw new IOException(file + " is larger than " + bytesMax + " bytes");
     }
-    return ConfigFiles.decode(bytes);
+    String text = ConfigFiles.decode(bytes);
+    Optional<String> refusal = PlainText.findRefusal(PlainText.normalize(text));
+    if (refusal.isPresent()) {
+      throw new IOException(file + ": " + refusal.get());
+    }
+    return text;
   }
 
   private int writeFilesAndReport(

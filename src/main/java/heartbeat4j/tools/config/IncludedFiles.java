@@ -1,6 +1,7 @@
 package heartbeat4j.tools.config;
 
 import heartbeat4j.config.ConfigFiles;
+import heartbeat4j.config.syntax.PlainText;
 import heartbeat4j.tools.migrate.syntax.IncludeResolver;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
@@ -124,9 +125,13 @@ public final class IncludedFiles implements IncludeResolver {
         return unread(name, "is executable, and keepalived skips such a file");
       }
       totalBytes += Files.size(file);
-      return totalBytes > TOTAL_BYTES_MAX
-          ? unread(name, "is beyond the limit of " + TOTAL_BYTES_MAX + " included bytes")
-          : new Source(name, ConfigFiles.decode(Files.readAllBytes(file)));
+      if (totalBytes > TOTAL_BYTES_MAX) {
+        return unread(name, "is beyond the limit of " + TOTAL_BYTES_MAX + " included bytes");
+      }
+      String text = ConfigFiles.decode(Files.readAllBytes(file));
+      return PlainText.findRefusal(PlainText.normalize(text))
+          .map(it -> unread(name, "cannot be read (" + it + ")"))
+          .orElse(new Source(name, text));
     } catch (IOException e) {
       return unread(name, "cannot be read (" + e.getMessage() + ")");
     }

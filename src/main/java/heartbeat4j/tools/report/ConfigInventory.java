@@ -221,7 +221,9 @@ final class ConfigInventory {
       Path file = directory.resolve(name);
       BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
       if (attributes.isRegularFile() && attributes.size() <= FILE_BYTES_MAX) {
-        return Optional.of(PlainText.normalize(Files.readString(file, ISO_8859_1)));
+        // The masker would not recognise a password that has zero bytes between its letters.
+        return Optional.of(
+            PlainText.normalize(Files.readString(file, ISO_8859_1)).replace("\0", ""));
       }
       notes.add(file + " was skipped: it is too large, or not a regular file");
     } catch (AccessDeniedException e) {
