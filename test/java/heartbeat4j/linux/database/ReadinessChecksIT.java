@@ -1,6 +1,7 @@
 package heartbeat4j.linux.database;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.protocol.replication.model.DatabaseState;
@@ -183,6 +184,34 @@ class ReadinessChecksIT extends ServerPair {
     assertTrue(awaitCatalogFaults(2).matches("database german: .*xx_XX.*"));
     alice.sql("DROP DATABASE german");
     assertTrue(awaitCatalogFaults(1).matches("database sorted: .*yy_YY.*"));
+  }
+
+  @Test
+  void faultOfBothNodesIsNotTheReplicasOwnWhateverTheErrorSays() throws IOException {
+    alice.sql("CREATE DATABASE sorted");
+    sqlIn(
+        "sorted",
+        """
+        CREATE COLLATION own (locale = 'C'); CREATE TABLE t (name text COLLATE own);
+        UPDATE pg_collation SET collcollate = 'yy_YY', collctype = 'yy_YY' WHERE collname = 'own'
+        """);
+    reload(alice);
+    ServerReadiness primary =
+        alice.await(it -> !it.readiness().catalogFaults().isEmpty()).readiness();
+
+    // The error for the same collation now has another text, as with another lc_messages.
+    sqlIn(
+        "sorted",
+        """
+        UPDATE pg_collation SET collcollate = 'zz_ZZ', collctype = 'zz_ZZ' WHERE collname = 'own'
+        """);
+    assertContains("zz_ZZ", awaitCatalogFaults(1));
+    assertFalse(bob.inspect().readiness().lacksMoreThan(primary));
+
+    alice.sql("CREATE DATABASE german");
+    alice.sql("UPDATE pg_database SET datcollate = 'xx_XX' WHERE datname = 'german'");
+    awaitCatalogFaults(2);
+    assertTrue(bob.inspect().readiness().lacksMoreThan(primary));
   }
 
   private String awaitCatalogFaults(int count) throws IOException {

@@ -1,5 +1,6 @@
 package heartbeat4j.sim.database;
 
+import heartbeat4j.protocol.replication.model.CatalogFault;
 import heartbeat4j.protocol.replication.model.ServerReadiness;
 import heartbeat4j.protocol.replication.model.UnmetCondition;
 import java.util.ArrayList;
@@ -81,7 +82,7 @@ final class HostConditions {
     return new ServerReadiness(
         unmet,
         new TreeMap<>(Map.of(ServerReadiness.Aspect.PASSWORD, 1L)),
-        running && lasts(libraryMissingUntil) ? List.of(1) : List.of(),
+        running && lasts(libraryMissingUntil) ? List.of(new CatalogFault(1, 1)) : List.of(),
         new TreeMap<>());
   }
 

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import heartbeat4j.linux.HelperProcess;
 import heartbeat4j.protocol.model.NextStep;
 import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.replication.model.CatalogFault;
 import heartbeat4j.protocol.replication.model.LogPosition;
 import heartbeat4j.protocol.replication.model.UnmetCondition;
 import java.io.IOException;
@@ -13,6 +14,8 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Opens each database, and tests whether this host has the libraries, extensions, locales and
@@ -38,6 +41,9 @@ final class CatalogCheck {
   private static final Duration TIMEOUT = Duration.ofMinutes(10);
   private static final String OPENING = "opening";
   private static final String MISSING = "missing";
+
+  /** psql prints this itself, so it does not follow the server's lc_messages. */
+  private static final Pattern FAILED_STATEMENT = Pattern.compile("STATEMENT: +(.*)");
 
   /** Prints what is missing; a collation or dictionary that does not work causes an error. */
   private static final String SCRIPT =
@@ -66,11 +72,18 @@ final class CatalogCheck {
   private Optional<Scan> last = Optional.empty();
 
   private record Scan(
-      List<String> databases,
-      LogPosition position,
-      long endedAt,
-      long nanos,
-      List<String> causes) {}
+      List<String> databases, LogPosition position, long endedAt, long nanos, List<Cause> causes) {}
+
+  /**
+   * Why a database does not work.
+   *
+   * @param object the database and what is missing or fails in it, without any text of the server
+   */
+  record Cause(String object, String sentence) {
+    CatalogFault fault() {
+      return new CatalogFault(object.hashCode(), sentence.hashCode());
+    }
+  }
 
   /** Makes the next evaluation scan the databases. */
   void invalidate() {
@@ -83,7 +96,7 @@ final class CatalogCheck {
    * @param databases their names, as hexadecimal bytes
    * @param position the catalogs may have changed if this has
    */
-  List<String> findFaults(
+  List<Cause> findFaults(
       PostgresqlCluster cluster,
       Postmaster postmaster,
       List<String> databases,
@@ -91,7 +104,7 @@ final class CatalogCheck {
       throws IOException {
     if (last.filter(it -> !isOutdated(it, databases, position)).isEmpty()) {
       long start = System.nanoTime();
-      List<String> causes = scan(cluster, postmaster, databases);
+      List<Cause> causes = scan(cluster, postmaster, databases);
       if (!causes.isEmpty()) {
         // A database may have been dropped or locked meanwhile, so only a repeated failure counts.
         causes.retainAll(scan(cluster, postmaster, listDatabases(cluster, postmaster)));
@@ -102,14 +115,14 @@ final class CatalogCheck {
     return last.get().causes;
   }
 
-  static UnmetCondition describe(List<String> causes, PostgresqlInstance instance, NodeName self) {
+  static UnmetCondition describe(List<Cause> causes, PostgresqlInstance instance, NodeName self) {
     String more = causes.size() == 1 ? "" : "; and %d more".formatted(causes.size() - 1);
     // A running server does not find a new locale.
     NextStep remedy =
         HostChecks.runOn(self, instance.command("restart"))
             .precededBy("install what is missing, then ");
     return new UnmetCondition(
-        UnmetCondition.Kind.DATABASE_UNUSABLE, causes.getFirst() + more, remedy);
+        UnmetCondition.Kind.DATABASE_UNUSABLE, causes.getFirst().sentence() + more, remedy);
   }
 
   private static boolean isOutdated(Scan scan, List<String> databases, LogPosition position) {
@@ -131,9 +144,9 @@ final class CatalogCheck {
   }
 
   /** One psql process visits all databases. It exits at an error, and the next one continues. */
-  private static List<String> scan(
+  private static List<Cause> scan(
       PostgresqlCluster cluster, Postmaster postmaster, List<String> databases) throws IOException {
-    List<String> causes = new ArrayList<>();
+    List<Cause> causes = new ArrayList<>();
     List<String> remaining = databases;
     while (!remaining.isEmpty() && causes.size() < FAULTS_MAX) {
       HelperProcess.Result result =
@@ -144,20 +157,31 @@ final class CatalogCheck {
         if (row.getFirst().equals(OPENING)) {
           current = Integer.parseInt(row.getLast());
         } else if (row.getFirst().equals(MISSING)) {
-          causes.add("%s needs %s".formatted(nameOf(remaining.get(current)), row.getLast()));
+          String name = nameOf(remaining.get(current));
+          causes.add(new Cause(name + row.getLast(), name + " needs " + row.getLast()));
         }
       }
       if (result.succeeded()) {
         break;
       }
-      causes.add(nameOf(remaining.get(current)) + ": " + ProgramErrors.describeWithDetail(result));
+      String name = nameOf(remaining.get(current));
+      causes.add(
+          new Cause(
+              name + failedStatement(result),
+              name + ": " + ProgramErrors.describeWithDetail(result)));
       remaining = remaining.subList(current + 1, remaining.size());
     }
     return new ArrayList<>(causes.subList(0, Math.min(causes.size(), FAULTS_MAX)));
   }
 
+  /** It names the collation or dictionary; empty if the database cannot be opened. */
+  private static String failedStatement(HelperProcess.Result result) {
+    Matcher statement = FAILED_STATEMENT.matcher(result.errors());
+    return statement.find() ? statement.group(1) : "";
+  }
+
   private static String scriptFor(List<String> databases) {
-    StringBuilder script = new StringBuilder(DIRECTORIES);
+    StringBuilder script = new StringBuilder("\\set ECHO errors\n" + DIRECTORIES);
     for (int i = 0; i < databases.size(); i++) {
       // A URI can name any database without quoting.
       String uri = "postgresql:///" + databases.get(i).replaceAll("..", "%$0");

@@ -65,7 +65,7 @@ final class ReadinessChecks {
     boolean answers = state.activity().acceptsConnections();
     Inputs inputs =
         new Inputs(
-            postmaster.filter(_ -> answers),
+            answers ? postmaster : Optional.empty(),
             state.activity(),
             state.data(),
             session.loadTime(),
@@ -96,7 +96,8 @@ final class ReadinessChecks {
       seen = Optional.of(inputs);
       seenSince = now;
     }
-    if (worker.filter(it -> !Threads.hasEnded(it)).isEmpty() && isDue(inputs, now)) {
+    boolean checking = worker.isPresent() && !Threads.hasEnded(worker.get());
+    if (!checking && isDue(inputs, now)) {
       // During a shortage of threads, the next inspection tries again.
       worker = Threads.tryStart("database checks", () -> run(inputs, cluster, position, members));
     }
@@ -169,7 +170,7 @@ final class ReadinessChecks {
       catalogs.invalidate();
     }
     // Only a replica must look out for new objects: the primary has needed them to create them.
-    List<String> causes =
+    List<CatalogCheck.Cause> causes =
         catalogs.findFaults(
             cluster,
             inputs.server.get(),
@@ -181,7 +182,7 @@ final class ReadinessChecks {
     return new ServerReadiness(
         unmet,
         findings.checksums(),
-        causes.stream().map(String::hashCode).toList(),
+        causes.stream().map(CatalogCheck.Cause::fault).toList(),
         findings.settings());
   }
 }

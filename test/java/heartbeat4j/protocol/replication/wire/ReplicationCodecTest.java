@@ -1,12 +1,14 @@
 package heartbeat4j.protocol.replication.wire;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.protocol.model.NextStep;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.message.Message;
 import heartbeat4j.protocol.replication.model.Ballot;
+import heartbeat4j.protocol.replication.model.CatalogFault;
 import heartbeat4j.protocol.replication.model.KeptLog;
 import heartbeat4j.protocol.replication.model.LogPosition;
 import heartbeat4j.protocol.replication.model.ReplicaLag;
@@ -98,7 +100,9 @@ class ReplicationCodecTest {
   void reportWithoutChecksOrWithThoseOfALaterReleaseIsRead() {
     List<Message.Text> fields = new ArrayList<>(ReplicationCodec.encode(DATABASE, report("")));
     fields.removeIf(
-        it -> it.name().matches("r_(unmet.|cause.|remedy.|command.|checksums|faults|settings)"));
+        it ->
+            it.name()
+                .matches("r_(unmet.|cause.|remedy.|command.|checksums|faults|objects|settings)"));
     assertEquals(ServerReadiness.NONE, readinessIn(fields));
 
     fields.add(new Message.Text("r_unmet0", "LATER"));
@@ -111,6 +115,18 @@ class ReplicationCodecTest {
             List.of(),
             new TreeMap<>()),
         readinessIn(fields));
+  }
+
+  @Test
+  void faultsOfThePreviousReleaseAreComparedByTheirSentences() {
+    List<Message.Text> fields = new ArrayList<>(ReplicationCodec.encode(DATABASE, report("")));
+    fields.removeIf(it -> it.name().matches("r_(faults|objects)"));
+    fields.add(new Message.Text("r_faults", "2a"));
+
+    CatalogFault fault = readinessIn(fields).catalogFaults().getFirst();
+
+    assertTrue(fault.isSameAs(new CatalogFault(7, 0x2a)));
+    assertFalse(fault.isSameAs(new CatalogFault(7, 8)));
   }
 
   @Test
@@ -214,7 +230,7 @@ class ReplicationCodecTest {
             .limit(random.nextInt(3))
             .toList(),
         checksums,
-        random.ints(random.nextInt(3)).boxed().toList(),
+        random.ints(random.nextInt(3)).mapToObj(it -> new CatalogFault(it, ~it)).toList(),
         settings);
   }
 

@@ -15,16 +15,16 @@ import java.util.stream.Stream;
  *
  * @param unmet the first one of each kind, and the most severe first
  * @param checksums of what must be the same on all data nodes; empty until the server is checked
- * @param catalogFaults a hash of each cause for which a database does not work on the node
+ * @param catalogFaults each cause for which a database does not work on the node
  * @param settings the name of each shared setting, by a 16-bit hash of its name and value. A report
  *     has only the part that {@link #comparedWith} leaves.
  */
 public record ServerReadiness(
     List<UnmetCondition> unmet,
     SortedMap<Aspect, Long> checksums,
-    List<Integer> catalogFaults,
+    List<CatalogFault> catalogFaults,
     SortedMap<Integer, String> settings) {
-  /** That of a witness, and of a member that runs release 4.4.0. */
+  /** That of a witness. */
   public static final ServerReadiness NONE = of(List.of());
 
   /** The names are sent to the other members: add, but never rename. */
@@ -41,7 +41,10 @@ public record ServerReadiness(
 
   public ServerReadiness {
     SortedMap<UnmetCondition.Kind, UnmetCondition> byKind =
-        new TreeMap<>(Comparator.reverseOrder());
+        new TreeMap<>(
+            Comparator.comparing(UnmetCondition.Kind::impact)
+                .thenComparing(Comparator.naturalOrder())
+                .reversed());
     unmet.forEach(it -> byKind.putIfAbsent(it.kind(), it));
     unmet = List.copyOf(byKind.values());
     checksums = Collections.unmodifiableSortedMap(new TreeMap<>(checksums));
@@ -94,7 +97,9 @@ public record ServerReadiness(
 
   /** Whether some database works on the other node, which has been checked, but not on this one. */
   public boolean lacksMoreThan(ServerReadiness other) {
-    return !other.checksums.isEmpty() && !other.catalogFaults.containsAll(catalogFaults);
+    return !other.checksums.isEmpty()
+        && catalogFaults.stream()
+            .anyMatch(it -> other.catalogFaults.stream().noneMatch(it::isSameAs));
   }
 
   /** Whether a running server is known to start again if it is stopped. */

@@ -70,6 +70,10 @@ public record UnmetCondition(Kind kind, String cause, NextStep remedy) {
       this.summary = summary;
     }
 
+    Impact impact() {
+      return impact;
+    }
+
     public boolean prevents(Impact action) {
       return impact.compareTo(action) >= 0;
     }

@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.joining;
 import heartbeat4j.protocol.model.NextStep;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.message.Message;
+import heartbeat4j.protocol.replication.model.CatalogFault;
 import heartbeat4j.protocol.replication.model.KeptLog;
 import heartbeat4j.protocol.replication.model.LogPosition;
 import heartbeat4j.protocol.replication.model.ReplicaLag;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -229,14 +231,18 @@ public final class ReplicationCodec {
       fields.add("command" + i, command);
     }
     fields.add("settings", formatSettings(readiness.settings(), UNMET_LENGTH_MAX - length));
-    fields.add(
-        "faults",
-        readiness.catalogFaults().stream().map(Integer::toHexString).collect(joining(" ")));
+    fields.add("faults", formatHashes(readiness.catalogFaults(), CatalogFault::sentenceHash));
+    fields.add("objects", formatHashes(readiness.catalogFaults(), CatalogFault::objectHash));
     fields.add(
         "checksums",
         readiness.checksums().entrySet().stream()
             .map(it -> it.getKey().name() + " " + Words.of(it.getValue()))
             .collect(joining(" ")));
+  }
+
+  private static String formatHashes(
+      List<CatalogFault> faults, Function<CatalogFault, Integer> hash) {
+    return faults.stream().map(hash).map(Integer::toHexString).collect(joining(" "));
   }
 
   /** One word with all hashes, and then a hash and a name for each name that there is room for. */
@@ -312,10 +318,11 @@ public final class ReplicationCodec {
       long checksum = words.number();
       aspect.ifPresent(it -> checksums.put(it, checksum));
     }
-    List<Integer> faults = new ArrayList<>();
-    Words hashes = fields.words("faults");
-    while (hashes.hasNext()) {
-      faults.add((int) hashes.number());
+    List<CatalogFault> faults = new ArrayList<>();
+    Words sentences = fields.words("faults");
+    Words objects = fields.words(fields.has("objects") ? "objects" : "faults");
+    while (sentences.hasNext()) {
+      faults.add(new CatalogFault((int) objects.number(), (int) sentences.number()));
     }
     return new ServerReadiness(unmet, checksums, faults, readSettings(fields.words("settings")));
   }
