@@ -18,17 +18,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
 
 /** Changes the settings of this host's PostgreSQL clusters. */
 public final class LocalNodeSettings implements NodeSettings {
-  /**
-   * The maintenance of a restart expires after this time unless it is renewed. If the command or
-   * its host dies, the cluster thus soon takes over again.
-   */
-  private static final String MAINTENANCE = "--for=20s";
-
-  private static final int RENEWAL_SECONDS = 5;
-
   private final RuntimePaths paths;
   private final HaCommands commands;
   private final Map<String, SettingsChange> changes = new HashMap<>();
@@ -119,26 +112,21 @@ public final class LocalNodeSettings implements NodeSettings {
 
   @Override
   public void restartServer(String database, String group) {
-    List<String> maintenance = List.of("maintenance", MAINTENANCE, group);
+    RestartMaintenance maintenance = new RestartMaintenance(commands, group, System::nanoTime);
+    maintenance.begin();
     try {
-      HaCommands.Output begun = commands.run(maintenance);
-      if (begun.exit() != 0) {
-        throw new NodeException("cannot begin the maintenance: " + begun.text().strip());
-      }
       CompletableFuture<Void> restart =
           CompletableFuture.runAsync(
               () -> run(database, SettingsChange::restart), Threads.threadPerTask("restart"));
-      while (!hasEnded(restart)) {
-        commands.run(maintenance);
-      }
+      maintenance.keepUntilEndOf(timeout -> hasEnded(restart, timeout));
     } finally {
-      commands.run(List.of("maintenance", "--off", group));
+      maintenance.end(() -> LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1)));
     }
   }
 
-  private static boolean hasEnded(CompletableFuture<Void> restart) {
+  private static boolean hasEnded(CompletableFuture<Void> restart, Duration timeout) {
     try {
-      restart.get(RENEWAL_SECONDS, TimeUnit.SECONDS);
+      restart.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
       return true;
     } catch (TimeoutException _) {
       return false;

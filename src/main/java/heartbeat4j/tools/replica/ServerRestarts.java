@@ -84,8 +84,8 @@ record ServerRestarts(Coordinator coordinator, DatabaseGroup group, List<Cluster
       } catch (NodeException e) {
         throw new NodeException(
             e.getMessage()
-                + "\ncorrect the files now: every server that has them may fail at its next"
-                + " start, and a primary then fails over");
+                + "\nif the files are the cause, correct them now: every server that has them"
+                + " may fail at its next start, and a primary then fails over");
       }
       awaitProtection();
     }
