@@ -45,6 +45,21 @@ public record ScriptEnvironment(
     parameters = Map.copyOf(parameters);
   }
 
+  /** The environment for a script that a command runs, without the daemon's directives and logs. */
+  public static ScriptEnvironment outsideDaemon(String host, Path configuration, Path state) {
+    return new ScriptEnvironment(
+        Map.of(),
+        host,
+        configuration,
+        Path.of("/usr/libexec/heartbeat"),
+        state,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        false,
+        0);
+  }
+
   /** Returns the environment of resource scripts. */
   public Map<String, String> forResources() {
     Map<String, String> all = withHaPrefix(parameters);

@@ -149,17 +149,7 @@ public final class LocalNodeChecks implements NodeChecks {
   }
 
   private Map<String, String> environmentOf(Configuration proposed) {
-    return new ScriptEnvironment(
-            Map.of(),
-            proposed.self().text(),
-            directory,
-            Path.of("/usr/libexec/heartbeat"),
-            paths.state(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            false,
-            0)
+    return ScriptEnvironment.outsideDaemon(proposed.self().text(), directory, paths.state())
         .forOperatorCommands(proposed.env());
   }
 

@@ -16,10 +16,8 @@ import heartbeat4j.protocol.replication.model.DatabaseState;
 import heartbeat4j.tools.agent.Systemctl.Unit;
 import heartbeat4j.tools.remote.NodeException;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -138,17 +136,7 @@ record ServiceInspector(RuntimePaths paths, HostFacts host, Systemctl systemctl)
 
   private boolean reportsRunning(Resource resource, List<String> script) {
     ScriptEnvironment environment =
-        new ScriptEnvironment(
-            Map.of(),
-            host.nodeName(),
-            paths.configuration(),
-            Path.of("/usr/libexec/heartbeat"),
-            paths.state(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            false,
-            0);
+        ScriptEnvironment.outsideDaemon(host.nodeName(), paths.configuration(), paths.state());
     List<String> command = Stream.concat(script.stream(), Stream.of("status")).toList();
     return ResourceStatus.of(resource, HostProgram.query(environment.forResources(), command))
         == ResourceStatus.RUNNING;
