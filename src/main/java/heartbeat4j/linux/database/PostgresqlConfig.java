@@ -84,6 +84,14 @@ record PostgresqlConfig(
         List.copyOf(config.assignments), List.copyOf(config.stamps), List.copyOf(config.defects));
   }
 
+  /** The files that include_dir reads, in postgresql.conf as in the access rules. */
+  static List<Path> listIncludedDirectory(OwnerFiles files, Path directory) throws IOException {
+    return files.list(directory).stream()
+        .filter(it -> String.valueOf(it.getFileName()).matches("[^.].*\\.conf"))
+        .filter(it -> !Files.isDirectory(it))
+        .toList();
+  }
+
   /** Collects a configuration within the limits. */
   private static final class Reader {
     private final PostgresqlConfig config =
@@ -127,11 +135,8 @@ record PostgresqlConfig(
           parse(path, files.read(path).orElse(""), depth);
           return;
         }
-        for (Path file : files.list(path)) {
-          if (String.valueOf(file.getFileName()).matches("[^.].*\\.conf")
-              && !Files.isDirectory(file)) {
-            include(file, /* directory= */ false, depth);
-          }
+        for (Path file : listIncludedDirectory(files, path)) {
+          include(file, /* directory= */ false, depth);
         }
       } catch (AccessDeniedException _) {
         // The server cannot read it either, and its own checks say whether that matters.

@@ -62,7 +62,10 @@ record SharedFiles(PostgresqlCluster cluster) {
       paths.add(rules);
       for (var include : RULES_INCLUDE.matcher(cluster.read(rules).orElse("")).results().toList()) {
         Path path = rules.resolveSibling(include.group(1)).normalize();
-        paths.addAll(Files.isDirectory(path) ? cluster.files().list(path) : List.of(path));
+        paths.addAll(
+            Files.isDirectory(path)
+                ? PostgresqlConfig.listIncludedDirectory(cluster.files(), path)
+                : List.of(path));
       }
     }
     return paths.stream().distinct().filter(it -> isShared(it) && !Files.isDirectory(it)).toList();
