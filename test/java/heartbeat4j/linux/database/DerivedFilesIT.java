@@ -177,6 +177,29 @@ class DerivedFilesIT extends ServerPair {
     awaitSetting(alice, "wal_sender_timeout", "40s");
   }
 
+  @Test
+  void listOfAddressesThatBeginsWithLoopbackGetsANote() throws IOException {
+    alice.configure("listen_addresses = '%s,192.0.2.1'\n".formatted(PostgresqlNode.HOST));
+
+    assertContains("test.conf", note(alice, Kind.ADDRESSES_LIMITED));
+  }
+
+  /** PostgreSQL 16 and later accept the directive. This server never reloads it. */
+  @Test
+  void backupInAnIncludedDirectoryOfRulesIsNotShared() throws IOException {
+    Files.writeString(alice.cluster().rulesFile(), "include_dir rules.d\n", APPEND);
+    SharedFiles shared = new SharedFiles(alice.cluster());
+
+    for (String text : List.of("# first\n", "# second\n")) {
+      shared.write(
+          "rules.d/a.conf", Optional.of(new PostgresqlSetup.ConfigFile(text, "rw-r-----")));
+    }
+
+    assertEquals(
+        List.of("rules.d/a.conf"),
+        shared.read().keySet().stream().filter(it -> it.startsWith("rules.d/")).toList());
+  }
+
   private boolean connects(String address) {
     try {
       return !SourceServer.query(bob.cluster(), address, "SELECT 1").isEmpty();

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import heartbeat4j.linux.HelperProcess;
 import heartbeat4j.linux.Libc;
 import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.resource.PostgresqlName;
 import heartbeat4j.protocol.replication.model.DatabaseState;
 import heartbeat4j.protocol.replication.model.DatabaseState.Activity;
 import heartbeat4j.protocol.replication.model.DriverOperation;
@@ -37,7 +38,7 @@ final class PostgresqlNode implements AutoCloseable {
   static final String PASSWORD = PostgresqlSetup.newPassword();
   static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-  private static final String HOST = "127.0.82.1";
+  static final String HOST = "127.0.82.1";
   private static final int VERSION = Integer.getInteger("postgresql.version", newestVersion());
   private static final Path PROGRAMS =
       Path.of(System.getProperty("postgresql.bin", "/usr/lib/postgresql/" + VERSION + "/bin"));
@@ -55,7 +56,7 @@ final class PostgresqlNode implements AutoCloseable {
 
   private static int newestVersion() {
     int version = 30;
-    while (version > PostgresqlSetup.VERSION_MIN
+    while (version > PostgresqlName.VERSION_MIN
         && !Files.exists(Path.of("/usr/lib/postgresql/" + version + "/bin/postgres"))) {
       version--;
     }

@@ -8,22 +8,16 @@ import heartbeat4j.config.model.DatabaseResource;
 import heartbeat4j.config.model.Directive;
 import heartbeat4j.config.model.HostFacts;
 import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.PostgresqlName;
 import heartbeat4j.protocol.model.resource.Resource;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Validates the replicated databases of haresources, and passes the valid ones to the draft. */
 final class DatabaseChecks {
-  /** The name is limited so that the database's health check can be named after it. */
-  private static final Pattern INSTANCE =
-      Pattern.compile("([1-9]\\d{0,2}(?:\\.\\d)?)/\\w[\\w.-]{0,47}");
-
-  private static final int VERSION_MIN = 15;
   private static final int MEMBERS_MIN = 3;
 
   private final ConfigDraft draft;
@@ -72,15 +66,15 @@ final class DatabaseChecks {
   private void checkDatabase(
       Place place, Group group, Resource resource, DatabaseResource database) {
     String quoted = ConfigText.quoted(resource.text());
-    Matcher instance = INSTANCE.matcher(database.instance());
-    if (!instance.matches()) {
+    Optional<PostgresqlName> name = PostgresqlName.ofInstance(database.instance());
+    if (name.isEmpty()) {
       place.error(
           "%s: expected the version and the name that pg_lsclusters shows; write for example %s",
           quoted, DatabaseResource.EXAMPLE);
-    } else if (Double.parseDouble(instance.group(1)) < VERSION_MIN) {
+    } else if (name.get().version() < PostgresqlName.VERSION_MIN) {
       place.error(
           "%s: replication needs PostgreSQL %d or newer; upgrade the database first",
-          quoted, VERSION_MIN);
+          quoted, PostgresqlName.VERSION_MIN);
     } else if (databases.containsKey(database)) {
       place.error(
           "%s also occurs in line %d, but a database has one primary; list it once",

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** Derives the managed defaults, limits and access rules from the operator's present files. */
 record DerivedFiles(PostgresqlCluster cluster) {
@@ -53,7 +52,7 @@ record DerivedFiles(PostgresqlCluster cluster) {
   static Map<String, String> findDefaults(
       PostgresqlConfig operators, List<String> addresses, Duration timeout) throws IOException {
     Map<String, String> settings = new LinkedHashMap<>();
-    if (excludesNodes(operators.value("listen_addresses").orElse(""), addresses)) {
+    if (ListenAddresses.parse(operators.value("listen_addresses").orElse("")).excludes(addresses)) {
       settings.put("listen_addresses", "*");
     }
     if (operators.value("wal_level").orElse("").equalsIgnoreCase("minimal")) {
@@ -78,14 +77,6 @@ record DerivedFiles(PostgresqlCluster cluster) {
       }
     }
     return settings;
-  }
-
-  /** A name or an IPv6 address may be another spelling of a node's address. */
-  static boolean excludesNodes(String listenAddresses, List<String> nodes) {
-    String other = nodes.isEmpty() ? "" : "|(?!0\\.0\\.0\\.0)[0-9.]+";
-    return Stream.of(listenAddresses.split("[ ,]+"))
-        .allMatch(
-            it -> it.matches("|localhost|127\\.0\\.0\\.1|::1" + other) && !nodes.contains(it));
   }
 
   /** A promoted replica keeps the limits of its former primary, since the clients need them. */

@@ -131,7 +131,7 @@ record HostChecks(PostgresqlCluster cluster, NodeName self) {
     String limited =
         config
             .find("listen_addresses")
-            .filter(it -> !it.value().matches("127\\S+|(.*[ ,])?(\\*|0\\.0\\.0\\.0|::)([ ,].*)?"))
+            .filter(it -> mayLackVirtualIp(ListenAddresses.parse(it.value())))
             .map(it -> it.name() + " in " + it.file())
             .orElse("");
     NextStep restart = adviseRestart(cluster.instance());
@@ -145,6 +145,11 @@ record HostChecks(PostgresqlCluster cluster, NodeName self) {
             new UnmetCondition(Kind.ADDRESSES_LIMITED, limited, star))
         .filter(it -> !it.cause().isEmpty())
         .toList();
+  }
+
+  /** A server with only loopback addresses has no clients on other hosts at all. */
+  private static boolean mayLackVirtualIp(ListenAddresses addresses) {
+    return addresses.limitingEntries().stream().anyMatch(it -> !it.startsWith("127."));
   }
 
   /** A hint for when {@link #trySettings} is due; root may still be able to write. */

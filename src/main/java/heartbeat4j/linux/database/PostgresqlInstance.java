@@ -2,11 +2,11 @@ package heartbeat4j.linux.database;
 
 import static heartbeat4j.protocol.model.Invariants.check;
 
+import heartbeat4j.protocol.model.resource.PostgresqlName;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.Optional;
 
 /**
  * The places where Debian keeps the programs and the configuration of one PostgreSQL cluster.
@@ -15,15 +15,17 @@ import java.util.regex.Pattern;
  */
 record PostgresqlInstance(int version, String name, Path configRoot, Path programDirectory) {
   private static final Path SYSTEM_ROOT = Path.of("/etc/postgresql");
-  private static final Pattern SYNTAX = Pattern.compile("([0-9]{1,4})/([^/\\s]+)");
 
   /** Parses a name such as {@code 15/main}. */
   static PostgresqlInstance parse(String text) {
-    Matcher matcher = SYNTAX.matcher(text);
-    check(matcher.matches(), "invalid PostgreSQL cluster \"%s\"", text);
-    int version = Integer.parseInt(matcher.group(1));
+    Optional<PostgresqlName> name = PostgresqlName.ofInstance(text);
+    check(name.isPresent(), "invalid PostgreSQL cluster \"%s\"", text);
+    int version = name.get().version();
     return new PostgresqlInstance(
-        version, matcher.group(2), SYSTEM_ROOT, Path.of("/usr/lib/postgresql/" + version + "/bin"));
+        version,
+        name.get().cluster(),
+        SYSTEM_ROOT,
+        Path.of("/usr/lib/postgresql/" + version + "/bin"));
   }
 
   boolean isInstalled() {

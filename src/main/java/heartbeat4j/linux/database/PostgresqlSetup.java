@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import heartbeat4j.linux.DurableFile;
 import heartbeat4j.linux.HelperProcess;
+import heartbeat4j.protocol.model.resource.PostgresqlName;
 import heartbeat4j.protocol.replication.model.DatabaseState;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -12,7 +13,6 @@ import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -21,7 +21,6 @@ import java.util.Optional;
  * The data is stopped, copied and started with the operations of {@link DatabaseDriver}.
  */
 public final class PostgresqlSetup {
-  public static final int VERSION_MIN = 15;
 
   private static final int VERSION_TESTED_MAX = 18;
 
@@ -101,8 +100,6 @@ public final class PostgresqlSetup {
     public Facts {
       conflicts = List.copyOf(conflicts);
       obstacles = List.copyOf(obstacles);
-      // Release 4.4.0 does not send it.
-      logParent = Objects.requireNonNullElse(logParent, "");
     }
   }
 
@@ -132,11 +129,13 @@ public final class PostgresqlSetup {
 
   /** A warning for a major version that is newer than all that have been tested. */
   public Optional<String> describeUntestedVersion() {
+    if (instance.version() <= VERSION_TESTED_MAX) {
+      return Optional.empty();
+    }
     return Optional.of(
-            ("replication has been tested with PostgreSQL %d to %d, but not with %d; try a"
-                    + " switchover and a failover before you rely on it")
-                .formatted(VERSION_MIN, VERSION_TESTED_MAX, instance.version()))
-        .filter(_ -> instance.version() > VERSION_TESTED_MAX);
+        ("replication has been tested with PostgreSQL %d to %d, but not with %d; try a switchover"
+                + " and a failover before you rely on it")
+            .formatted(PostgresqlName.VERSION_MIN, VERSION_TESTED_MAX, instance.version()));
   }
 
   /** Changes nothing. */

@@ -69,8 +69,7 @@ record SessionCheck(
           FROM pg_hba_file_rules WHERE type IS NOT NULL;
           SELECT 'ACCESS_RULES', map_name, sys_name, pg_username FROM pg_ident_file_mappings;
           SELECT 'LISTENER', current_setting('port'), current_setting('ssl'),
-            CASE WHEN addresses && '{*,0.0.0.0,::}' THEN -1 ELSE cardinality(addresses) END
-          FROM regexp_split_to_array(trim(current_setting('listen_addresses')), '[ ,]+') addresses;
+            current_setting('listen_addresses');
           WITH files AS (SELECT DISTINCT ON (1) lower(name) AS name, setting FROM pg_file_settings
             ORDER BY 1, seqno DESC),
           needed AS (SELECT name, replace(regexp_replace(library, '^([^/]*)$', '$libdir/\\1'),
@@ -138,7 +137,13 @@ record SessionCheck(
       Map<String, String> values = new SharedFiles(cluster).values();
       for (ServerReadiness.Aspect aspect : ServerReadiness.Aspect.values()) {
         Object facts =
-            aspect == ServerReadiness.Aspect.SETTINGS ? values : select(rows, aspect.name());
+            switch (aspect) {
+              case SETTINGS -> values;
+              case LISTENER ->
+                  select(rows, aspect.name()).stream().map(SessionCheck::countAddresses).toList();
+              case PASSWORD, ACCESS_RULES, SESSION_SETTINGS, COLLATIONS ->
+                  select(rows, aspect.name());
+            };
         checksums.put(aspect, checksum(key.get(), facts.toString()));
       }
       values.forEach(
@@ -147,6 +152,13 @@ record SessionCheck(
     }
     List<String> databases = select(rows, "database").stream().map(List::getLast).toList();
     return new Findings(findUnmetConditions(rows), checksums, settings, databases);
+  }
+
+  /** Each node may list its own address, so only the number of addresses is compared. */
+  private static List<String> countAddresses(List<String> row) {
+    ListenAddresses addresses = ListenAddresses.parse(row.get(3));
+    int count = addresses.hasWildcard() ? -1 : addresses.entries().size();
+    return List.of(row.get(0), row.get(1), row.get(2), Integer.toString(count));
   }
 
   private List<UnmetCondition> findUnmetConditions(List<List<String>> rows) throws IOException {

@@ -1,5 +1,6 @@
 package heartbeat4j.linux.database;
 
+import heartbeat4j.protocol.model.resource.PostgresqlName;
 import heartbeat4j.protocol.replication.model.DatabaseState.Data;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,9 +25,6 @@ final class SetupSurvey {
         OR NOT (current_setting('wal_log_hints')::bool OR current_setting('data_checksums')::bool)
       """
           .formatted(DerivedFiles.SENDERS_MIN);
-
-  private static final Pattern WILDCARD =
-      Pattern.compile("(^|,)\\s*(\\*|0\\.0\\.0\\.0|::)\\s*(,|$)");
 
   private static final Pattern RELEASE =
       Pattern.compile("\\(PostgreSQL\\) ([0-9]+)\\.([0-9]{1,4})");
@@ -69,7 +67,7 @@ final class SetupSurvey {
   PostgresqlSetup.Facts facts() throws IOException {
     Optional<Postmaster> postmaster = control.find(cluster);
     boolean prepared = PathStamp.exists(cluster.instance().passwordFile());
-    boolean supported = cluster.instance().version() >= PostgresqlSetup.VERSION_MIN;
+    boolean supported = cluster.instance().version() >= PostgresqlName.VERSION_MIN;
     String archiveMode = config.value("archive_mode").orElse("off");
     return new PostgresqlSetup.Facts(
         true,
@@ -96,7 +94,7 @@ final class SetupSurvey {
     List<String> row =
         PsqlSession.runOnce(cluster, control.localConnection(cluster), RESTART_QUERY, TIMEOUT)
             .getFirst();
-    return DerivedFiles.excludesNodes(row.get(0), List.of()) || row.get(1).equals("t");
+    return ListenAddresses.parse(row.get(0)).isLocalOnly() || row.get(1).equals("t");
   }
 
   private long freeBytes() throws IOException {
@@ -151,8 +149,7 @@ final class SetupSurvey {
     config
         .find("listen_addresses")
         .filter(it -> it.file().endsWith(PostgresqlConfig.AUTO_FILE))
-        .filter(it -> !DerivedFiles.excludesNodes(it.value(), List.of()))
-        .filter(it -> !WILDCARD.matcher(it.value()).find())
+        .filter(it -> !ListenAddresses.parse(it.value()).limitingEntries().isEmpty())
         .ifPresent(
             _ ->
                 obstacles.add(

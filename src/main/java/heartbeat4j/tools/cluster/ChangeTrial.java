@@ -2,6 +2,7 @@ package heartbeat4j.tools.cluster;
 
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.DatabaseResource;
+import heartbeat4j.protocol.model.resource.PostgresqlName;
 import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.model.resource.ResourceIdentity;
 import heartbeat4j.protocol.model.status.GroupStatus;

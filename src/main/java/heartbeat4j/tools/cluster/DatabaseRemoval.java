@@ -1,6 +1,7 @@
 package heartbeat4j.tools.cluster;
 
 import heartbeat4j.config.ConfigFiles;
+import heartbeat4j.protocol.model.resource.PostgresqlName;
 import heartbeat4j.tools.remote.NodeException;
 import java.util.LinkedHashMap;
 import java.util.List;

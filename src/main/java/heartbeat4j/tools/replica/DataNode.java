@@ -1,11 +1,11 @@
 package heartbeat4j.tools.replica;
 
 import heartbeat4j.linux.database.PostgresqlSetup;
+import heartbeat4j.protocol.model.resource.PostgresqlName;
 import heartbeat4j.protocol.model.status.DatabaseStatus;
 import heartbeat4j.tools.agent.NodePostgresql;
 import heartbeat4j.tools.cluster.ClusterNode;
 import heartbeat4j.tools.cluster.Coordinator;
-import heartbeat4j.tools.cluster.PostgresqlName;
 import heartbeat4j.tools.remote.NodeException;
 import java.util.Optional;
 

@@ -1,9 +1,9 @@
 package heartbeat4j.tools.replica;
 
 import heartbeat4j.linux.database.PostgresqlSetup;
+import heartbeat4j.protocol.model.resource.PostgresqlName;
 import heartbeat4j.protocol.model.status.DatabaseStatus;
 import heartbeat4j.protocol.replication.model.DatabaseState.Data;
-import heartbeat4j.tools.cluster.PostgresqlName;
 import heartbeat4j.tools.remote.NodeException;
 import java.util.ArrayList;
 import java.util.List;

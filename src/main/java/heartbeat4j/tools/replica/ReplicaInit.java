@@ -3,13 +3,13 @@ package heartbeat4j.tools.replica;
 import static heartbeat4j.tools.remote.NodeException.refusal;
 
 import heartbeat4j.linux.database.PostgresqlSetup;
+import heartbeat4j.protocol.model.resource.PostgresqlName;
 import heartbeat4j.tools.agent.DaemonView;
 import heartbeat4j.tools.agent.NodeFile;
 import heartbeat4j.tools.agent.NodeReplication;
 import heartbeat4j.tools.cluster.ClusterNode;
 import heartbeat4j.tools.cluster.ConfigSource;
 import heartbeat4j.tools.cluster.Coordinator;
-import heartbeat4j.tools.cluster.PostgresqlName;
 import heartbeat4j.tools.cluster.ReplicatedDatabases;
 import java.util.List;
 import java.util.Map;
@@ -24,10 +24,10 @@ record ReplicaInit(
     Coordinator coordinator, PostgresqlName database, Optional<String> group, boolean dryRun) {
 
   void run() {
-    if (database.version() < PostgresqlSetup.VERSION_MIN) {
+    if (database.version() < PostgresqlName.VERSION_MIN) {
       throw refusal(
           "replication needs PostgreSQL %d or newer; upgrade the database with pg_upgradecluster"
-              .formatted(PostgresqlSetup.VERSION_MIN));
+              .formatted(PostgresqlName.VERSION_MIN));
     }
     PostgresqlSetup.of(database.instance())
         .describeUntestedVersion()

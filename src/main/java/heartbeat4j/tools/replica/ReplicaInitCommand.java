@@ -1,9 +1,9 @@
 package heartbeat4j.tools.replica;
 
 import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.protocol.model.resource.PostgresqlName;
 import heartbeat4j.tools.cluster.ClusterCommand;
 import heartbeat4j.tools.cluster.Coordinator;
-import heartbeat4j.tools.cluster.PostgresqlName;
 import heartbeat4j.tools.common.CompletionPlaceholders;
 import java.util.Optional;
 import picocli.CommandLine.Command;

@@ -1,5 +1,6 @@
 package heartbeat4j.tools.replica;
 
+import heartbeat4j.linux.database.ListenAddresses;
 import heartbeat4j.linux.database.PostgresqlSetup;
 import heartbeat4j.linux.database.SettingsChange;
 import heartbeat4j.tools.agent.NodeFile;
@@ -96,14 +97,8 @@ record ReplicaSettings(Server primary, Server replica) {
 
   /** The entries of listen_addresses; empty if the server is to listen on all addresses. */
   static List<String> limitedAddresses(Map<String, NodeFile> files) {
-    List<String> entries =
-        Stream.of(valuesOf(files).getOrDefault("listen_addresses", "").split(","))
-            .map(String::strip)
-            .filter(it -> !it.matches("|localhost|127\\.0\\.0\\.1|::1"))
-            .toList();
-    return entries.stream().anyMatch(it -> it.matches("\\*|0\\.0\\.0\\.0|::"))
-        ? List.of()
-        : entries;
+    return ListenAddresses.parse(valuesOf(files).getOrDefault("listen_addresses", ""))
+        .limitingEntries();
   }
 
   private Map<String, String> futureValues() {

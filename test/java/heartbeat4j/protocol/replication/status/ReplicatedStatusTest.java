@@ -176,7 +176,7 @@ class ReplicatedStatusTest {
     assertProblems(
         """
         warning record_incomplete: carol is online, but sends no replication reports
-          if it lasts, run ha apply, or upgrade carol if it runs a release before 4.4.0
+          if it lasts, run ha apply
         """);
   }
 

@@ -78,10 +78,7 @@ final class ReplicationFaults {
             Code.RECORD_INCOMPLETE,
             node,
             "%s is online, but sends no replication reports",
-            new NextStep(
-                "if it lasts, run",
-                "ha apply",
-                ", or upgrade %s if it runs a release before 4.4.0"));
+            new NextStep("if it lasts, run", "ha apply"));
       }
     }
   }

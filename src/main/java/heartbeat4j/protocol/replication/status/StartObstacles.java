@@ -116,7 +116,7 @@ record StartObstacles(DatabaseFacts facts) {
       return "wait a few seconds; if it lasts, check the state directory and log of each member";
     }
     return silent.stream().anyMatch(facts.context().online()::contains)
-        ? "make sure that heartbeat 4.4.0 or newer runs with this haresources on " + join(silent)
+        ? "make sure that heartbeat runs with this haresources on " + join(silent)
         : "start " + join(silent);
   }
 

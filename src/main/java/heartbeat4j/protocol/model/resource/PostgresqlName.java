@@ -1,18 +1,29 @@
-package heartbeat4j.tools.cluster;
+package heartbeat4j.protocol.model.resource;
 
-import heartbeat4j.protocol.model.resource.Resource;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** A PostgreSQL cluster in Debian's layout, in the spellings that the commands need. */
 public record PostgresqlName(int version, String cluster) {
-  private static final Pattern NAME =
-      Pattern.compile("(?:(?:primary::)?postgresql::)?([1-9]\\d{0,2})/(\\w[\\w.-]*)");
+  /** The oldest major version that can be replicated. */
+  public static final int VERSION_MIN = 15;
+
+  /**
+   * The length is limited so that the database's health check can be named after it. A version such
+   * as 9.6 is accepted, so that it can be refused as too old.
+   */
+  private static final Pattern INSTANCE =
+      Pattern.compile("([1-9]\\d{0,2})(?:(?<=^9)\\.\\d)?/(\\w[\\w.-]{0,47})");
 
   /** Accepts the resource, also without {@code primary::} or {@code primary::postgresql::}. */
   public static Optional<PostgresqlName> parse(String text) {
-    Matcher name = NAME.matcher(text);
+    return ofInstance(text.replaceFirst("^(primary::)?postgresql::", ""));
+  }
+
+  /** Accepts only a name such as {@code 15/main}. */
+  public static Optional<PostgresqlName> ofInstance(String text) {
+    Matcher name = INSTANCE.matcher(text);
     return name.matches()
         ? Optional.of(new PostgresqlName(Integer.parseInt(name.group(1)), name.group(2)))
         : Optional.empty();
