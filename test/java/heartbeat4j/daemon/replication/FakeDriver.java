@@ -1,6 +1,7 @@
 package heartbeat4j.daemon.replication;
 
 import heartbeat4j.linux.database.DatabaseDriver;
+import heartbeat4j.linux.database.ReplicationMembers;
 import heartbeat4j.protocol.replication.model.DatabaseState;
 import heartbeat4j.protocol.replication.model.DriverOperation;
 import heartbeat4j.protocol.replication.model.LogPosition;
@@ -22,7 +23,7 @@ final class FakeDriver implements DatabaseDriver {
   private volatile Requirement requirement = Requirement.NOBODY;
 
   @Override
-  public DatabaseState inspect(Cluster cluster) {
+  public DatabaseState inspect(ReplicationMembers cluster) {
     beforeInspection.run();
     boolean ready = running;
     return new DatabaseState(
@@ -39,7 +40,7 @@ final class FakeDriver implements DatabaseDriver {
   }
 
   @Override
-  public DriverOperation.Outcome run(DriverOperation operation, Cluster cluster) {
+  public DriverOperation.Outcome run(DriverOperation operation, ReplicationMembers cluster) {
     operations.add(operation);
     beforeOperation.run();
     switch (operation) {

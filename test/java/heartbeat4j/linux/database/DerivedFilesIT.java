@@ -109,8 +109,7 @@ class DerivedFilesIT extends ServerPair {
     awaitTrue("it gives way", () -> limit(bob, "max_wal_senders") == 13);
     assertEquals(70, limit(bob, "max_connections"));
     new SettingsChange(
-            bob.instance,
-            new DatabaseDriver.Cluster(NodeName.of("bob"), List.of(), Optional.empty()))
+            bob.instance, new ReplicationMembers(NodeName.of("bob"), List.of(), Optional.empty()))
         .dropInheritedLimits();
     writeManagedFiles(bob);
     assertEquals(50, limit(bob, "max_connections"));
@@ -191,8 +190,7 @@ class DerivedFilesIT extends ServerPair {
     SharedFiles shared = new SharedFiles(alice.cluster());
 
     for (String text : List.of("# first\n", "# second\n")) {
-      shared.write(
-          "rules.d/a.conf", Optional.of(new PostgresqlSetup.ConfigFile(text, "rw-r-----")));
+      shared.write("rules.d/a.conf", Optional.of(new SharedFiles.ConfigFile(text, "rw-r-----")));
     }
 
     assertEquals(

@@ -48,7 +48,7 @@ class DiskLayoutIT extends ServerPair {
     alice.await(Activity.READY);
     assertEquals(List.of(), alice.setup.facts().obstacles());
     assertEquals(volume.toString(), alice.setup.facts().logParent());
-    bob.setup.writeConfigFile(PostgresqlSetup.LOG_PARENT_FILE, volume + "\n", "rw-r--r--");
+    bob.setup.writeConfigFile(DiskLayout.LOG_PARENT_FILE, volume + "\n", "rw-r--r--");
     bob.copyAndFollow(alice);
     assertEquals(volume, logOf(bob.data).getParent());
 
@@ -117,7 +117,7 @@ class DiskLayoutIT extends ServerPair {
     Path data = disk.resolve("data");
     shell("chown root %s && install -d -o postgres -m 700 %s".formatted(disk, data));
     shell("ln -s %s %s".formatted(data, bob.data));
-    bob.setup.writeConfigFile(PostgresqlSetup.LOG_PARENT_FILE, volume + "\n", "rw-r--r--");
+    bob.setup.writeConfigFile(DiskLayout.LOG_PARENT_FILE, volume + "\n", "rw-r--r--");
     bob.done(new Copy(alice.source()));
     bob.done(new Copy(alice.source()));
     Path log = logOf(data);
@@ -135,7 +135,7 @@ class DiskLayoutIT extends ServerPair {
   @Test
   void failedCopyLeavesNoLogBehind() throws IOException {
     Path volume = mount(directory.resolve("wal"), 100);
-    bob.setup.writeConfigFile(PostgresqlSetup.LOG_PARENT_FILE, volume + "\n", "rw-r--r--");
+    bob.setup.writeConfigFile(DiskLayout.LOG_PARENT_FILE, volume + "\n", "rw-r--r--");
     shell("install -m 600 /dev/null %s/unreadable".formatted(alice.data));
 
     assertContains("unreadable", bob.failure(new Copy(alice.source())));

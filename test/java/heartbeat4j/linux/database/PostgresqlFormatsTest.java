@@ -321,7 +321,7 @@ class PostgresqlFormatsTest {
     }
     lines.add("7|1|0/40|postgres");
     return ServerSample.parse(lines.stream().map(it -> List.of(it.split("\\|", -1))).toList())
-        .toPrimary(new DatabaseDriver.Cluster(ALICE, List.of(ALICE, BOB), Optional.empty()), 0);
+        .toPrimary(new ReplicationMembers(ALICE, List.of(ALICE, BOB), Optional.empty()), 0);
   }
 
   @Test
@@ -349,7 +349,7 @@ class PostgresqlFormatsTest {
   void missingInstallationHasNoData() throws IOException {
     try (DatabaseDriver driver = DatabaseDriver.forPostgresql("999/main")) {
       DatabaseState state =
-          driver.inspect(new DatabaseDriver.Cluster(ALICE, List.of(ALICE), Optional.empty()));
+          driver.inspect(new ReplicationMembers(ALICE, List.of(ALICE), Optional.empty()));
 
       assertEquals(DatabaseState.Data.NONE, state.data());
       assertFalse(state.isRunning());

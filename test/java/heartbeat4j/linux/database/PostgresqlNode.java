@@ -47,7 +47,7 @@ final class PostgresqlNode implements AutoCloseable {
   final PostgresqlInstance instance;
   final PostgresqlSetup setup;
   final DatabaseDriver driver;
-  final DatabaseDriver.Cluster members;
+  final ReplicationMembers members;
   final Path data;
   final int port;
 
@@ -72,7 +72,7 @@ final class PostgresqlNode implements AutoCloseable {
     instance = new PostgresqlInstance(VERSION, "test", home.resolve("etc"), PROGRAMS);
     setup = new PostgresqlSetup(instance);
     driver = new PostgresqlDriver(instance);
-    members = new DatabaseDriver.Cluster(name, List.of(ALICE, BOB), Optional.of(HOST));
+    members = new ReplicationMembers(name, List.of(ALICE, BOB), Optional.of(HOST));
     try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.ofLiteral(HOST))) {
       port = socket.getLocalPort();
     }

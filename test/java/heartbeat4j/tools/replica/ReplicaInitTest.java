@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.linux.database.PostgresqlSetup;
+import heartbeat4j.linux.database.DiskLayout;
 import heartbeat4j.linux.state.ReplicationFile;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.resource.PostgresqlName;
@@ -209,7 +209,7 @@ class ReplicaInitTest {
     init();
 
     assertPrinted("bob: keep the log of that copy in a new directory in /wal");
-    assertEquals("/wal\n", bob.postgresql.settings.get(PostgresqlSetup.LOG_PARENT_FILE).text());
+    assertEquals("/wal\n", bob.postgresql.settings.get(DiskLayout.LOG_PARENT_FILE).text());
   }
 
   @Test

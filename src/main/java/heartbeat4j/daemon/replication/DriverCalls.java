@@ -3,6 +3,7 @@ package heartbeat4j.daemon.replication;
 import heartbeat4j.config.model.DatabaseResource;
 import heartbeat4j.config.model.ReplicatedDatabase;
 import heartbeat4j.linux.database.DatabaseDriver;
+import heartbeat4j.linux.database.ReplicationMembers;
 import heartbeat4j.linux.threads.Threads;
 import heartbeat4j.linux.threads.WorkerPool;
 import heartbeat4j.protocol.model.Moment;
@@ -94,8 +95,8 @@ final class DriverCalls {
     return "the database driver has failed with " + error;
   }
 
-  private DatabaseDriver.Cluster clusterOf(ReplicatedDatabase database) {
-    return new DatabaseDriver.Cluster(self, database.dataNodes(), ownAddress(database));
+  private ReplicationMembers clusterOf(ReplicatedDatabase database) {
+    return new ReplicationMembers(self, database.dataNodes(), ownAddress(database));
   }
 
   private Optional<String> ownAddress(ReplicatedDatabase database) {

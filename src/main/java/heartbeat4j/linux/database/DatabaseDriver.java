@@ -1,11 +1,8 @@
 package heartbeat4j.linux.database;
 
-import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.replication.model.DatabaseState;
 import heartbeat4j.protocol.replication.model.DriverOperation;
 import java.io.IOException;
-import java.util.List;
-import java.util.Optional;
 
 /**
  * Inspects and operates one local database server. Its methods block, each within a time limit
@@ -19,25 +16,13 @@ public interface DatabaseDriver extends AutoCloseable {
   }
 
   /**
-   * What the driver must know about the cluster.
-   *
-   * @param dataNodes the nodes that may connect as replicas
-   * @param host this node's own IP address for replication; absent if it has none now
-   */
-  record Cluster(NodeName self, List<NodeName> dataNodes, Optional<String> host) {
-    public Cluster {
-      dataNodes = List.copyOf(dataNodes);
-    }
-  }
-
-  /**
    * Returns the present state.
    *
    * @throws IOException if the means of the inspection fail, which says nothing about the server
    */
-  DatabaseState inspect(Cluster cluster) throws IOException;
+  DatabaseState inspect(ReplicationMembers members) throws IOException;
 
-  DriverOperation.Outcome run(DriverOperation operation, Cluster cluster);
+  DriverOperation.Outcome run(DriverOperation operation, ReplicationMembers members);
 
   /** Does not block. The following inspections apply it in the background. */
   void keepLog(boolean more);

@@ -13,7 +13,10 @@ import java.util.Optional;
  * Where a cluster's data and log are. If pg_wal is a symbolic link, the parent of its target is the
  * <i>log parent</i>, in which each copy gets a new log directory.
  */
-record DiskLayout(PostgresqlCluster cluster) {
+public record DiskLayout(PostgresqlCluster cluster) {
+  /** The file in the configuration directory that names the parent of a copy's log directory. */
+  public static final String LOG_PARENT_FILE = "heartbeat.waldir";
+
   static final String SUPPORTED_LAYOUT =
       "keep the data in a subdirectory of one volume; for a volume of the log, make pg_wal a"
           + " symbolic link to a subdirectory of it";
@@ -47,7 +50,7 @@ record DiskLayout(PostgresqlCluster cluster) {
   }
 
   private Path logParentFile() {
-    return cluster.instance().configDirectory().resolve(PostgresqlSetup.LOG_PARENT_FILE);
+    return cluster.instance().configDirectory().resolve(LOG_PARENT_FILE);
   }
 
   /** The link is lost when the operator deletes the data before a copy. */

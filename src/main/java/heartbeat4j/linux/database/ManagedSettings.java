@@ -39,18 +39,6 @@ final class ManagedSettings {
           new Limit("max_prepared_transactions", "max_prepared_xacts", 0),
           new Limit("max_locks_per_transaction", "max_locks_per_xact", 64));
 
-  /**
-   * A restore from a backup leaves these behind, and a primary ignores them. A replica would still
-   * confirm the commits after such a target, and discard them when it is promoted.
-   */
-  static final List<String> RECOVERY_TARGETS =
-      List.of(
-          "recovery_target",
-          "recovery_target_lsn",
-          "recovery_target_name",
-          "recovery_target_time",
-          "recovery_target_xid");
-
   /** An SQL expression for the limits with which the server runs, separated by spaces. */
   static final String RUNNING_LIMITS =
       REPLICA_LIMITS.stream()
@@ -119,10 +107,14 @@ final class ManagedSettings {
                     "%s in %s overrides %s; remove it there"
                         .formatted(it.name(), it.file(), SYNCHRONOUS))
             .findFirst();
-    return override.or(() -> findRecoveryTarget().filter(_ -> replica));
+    return replica ? override.or(config::findRecoveryTarget) : override;
   }
 
-  /** A replica that is promoted by hand must acknowledge nothing, so it is blocked. */
+  /**
+   * Makes this server follow the primary. An operator may promote it by hand while that primary
+   * runs, and the next rewind would discard its commits. They therefore wait for a replica that
+   * does not exist, so that no client sees one succeed.
+   */
   void follow(String address, NodeName self) throws IOException {
     String upstream = ConnectionStrings.upstream(cluster.instance(), address, self);
     require(Requirement.BLOCKED);
@@ -141,24 +133,12 @@ final class ManagedSettings {
    */
   private Map<String, String> cancelRecoveryTargets() throws IOException {
     Map<String, String> defaults = new LinkedHashMap<>();
-    RECOVERY_TARGETS.forEach(name -> defaults.put(name, ""));
+    PostgresqlConfig.RECOVERY_TARGETS.forEach(name -> defaults.put(name, ""));
     defaults.put(ReplicaTimeline.SETTING, "latest");
     removeOverrides(defaults.keySet());
     PostgresqlConfig operators = cluster.readConfig().operators();
     defaults.keySet().removeIf(name -> operators.find(name).isEmpty());
     return defaults;
-  }
-
-  /** A target that has been set since {@link #follow}. */
-  Optional<String> findRecoveryTarget() {
-    return RECOVERY_TARGETS.stream()
-        .flatMap(name -> cluster.config().find(name).stream())
-        .filter(it -> !it.value().isEmpty())
-        .map(
-            it ->
-                "%s in %s would discard commits; remove it there, and restart PostgreSQL"
-                    .formatted(it.name(), it.file()))
-        .findFirst();
   }
 
   /** Changes the timeline that {@link #follow} keeps; without one, a replica follows the newest. */
@@ -193,16 +173,13 @@ final class ManagedSettings {
    * Whether a replica has paused its replay because the primary has raised a limit. It still
    * streams, but it exits instead of being promoted.
    */
-  boolean isPausedByLimit(ServerSample sample) throws IOException {
-    if (sample.limitsIfPaused().isEmpty()) {
+  boolean isPausedByLimit(List<Long> limitsIfPaused) throws IOException {
+    if (limitsIfPaused.isEmpty()) {
       return false;
     }
     ControlData control = ControlData.require(cluster);
     return IntStream.range(0, REPLICA_LIMITS.size())
-        .anyMatch(
-            i ->
-                control.setting(REPLICA_LIMITS.get(i).controlLabel)
-                    > sample.limitsIfPaused().get(i));
+        .anyMatch(i -> control.setting(REPLICA_LIMITS.get(i).controlLabel) > limitsIfPaused.get(i));
   }
 
   /** Returns whether the file has changed. An empty one is deleted, which needs no free space. */

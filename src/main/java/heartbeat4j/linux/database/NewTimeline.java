@@ -21,9 +21,6 @@ record NewTimeline(PostgresqlCluster cluster) {
       [ $timeline -gt $last ] || exec touch %p
       """;
 
-  /** Tells this recovery's signal from an operator's, if a power failure leaves it behind. */
-  private static final String SIGNAL_TEXT = "# heartbeat begins a new timeline.\n";
-
   /** For the archive to answer; the recovery fails afterwards. */
   private static final int ARCHIVE_SECONDS_MAX = 120;
 
@@ -39,10 +36,10 @@ record NewTimeline(PostgresqlCluster cluster) {
     words.add("--config_file=" + cluster.instance().configFile());
     words.add("--restore_command=" + restoreCommand(own, lastTimeline));
     words.add("--recovery_target_timeline=" + own);
-    ManagedSettings.RECOVERY_TARGETS.forEach(it -> words.add("--" + it + "="));
+    PostgresqlConfig.RECOVERY_TARGETS.forEach(it -> words.add("--" + it + "="));
     words.addAll(List.of("--recovery_end_command=", "--recovery_min_apply_delay=0"));
     words.addAll(List.of("--hot_standby=off", "--synchronous_standby_names=", "template1"));
-    cluster.write(cluster.recoverySignal(), SIGNAL_TEXT, PostgresqlCluster.PRIVATE_MODE);
+    cluster.createNewTimelineSignal();
     try {
       cluster.files().delete(cluster.standbySignal());
       ProgramErrors.outputOf(
@@ -52,10 +49,6 @@ record NewTimeline(PostgresqlCluster cluster) {
       // After a failure, the control file still shows whether the data is a replica's.
       cluster.files().delete(cluster.recoverySignal());
     }
-  }
-
-  boolean isUnfinished() throws IOException {
-    return cluster.read(cluster.recoverySignal()).filter(SIGNAL_TEXT::equals).isPresent();
   }
 
   private String restoreCommand(long own, long last) {

@@ -41,6 +41,9 @@ record PostgresqlCluster(
   /** DB_SHUTDOWNED and DB_SHUTDOWNED_IN_RECOVERY. */
   private static final Set<Integer> SHUT_DOWN_STATES = Set.of(1, 2);
 
+  /** Tells the driver's recovery.signal from an operator's, if a power failure leaves it behind. */
+  private static final String NEW_TIMELINE_SIGNAL = "# heartbeat begins a new timeline.\n";
+
   private static final int NOBODY = 65534;
   private static final Duration SHOW_TIMEOUT = Duration.ofSeconds(20);
 
@@ -177,7 +180,7 @@ record PostgresqlCluster(
     if (PathStamp.exists(rewindMarker())) {
       return Data.DAMAGED;
     }
-    if (PathStamp.exists(recoverySignal()) && new NewTimeline(this).isUnfinished()) {
+    if (PathStamp.exists(recoverySignal()) && hasUnfinishedNewTimeline()) {
       return isInRecovery() ? Data.REPLICA : Data.PRIMARY;
     }
     if (PathStamp.exists(standbySignal())) {
@@ -192,8 +195,7 @@ record PostgresqlCluster(
   /** As a replica, a backup with a recovery target would be replayed beyond that target. */
   private Data roleInRecovery() throws IOException {
     boolean restoring =
-        new ManagedSettings(this).findRecoveryTarget().isPresent()
-            && new DataIdentity(this).isReplaced();
+        config.findRecoveryTarget().isPresent() && new DataIdentity(this).isReplaced();
     return restoring ? Data.RESTORING : Data.REPLICA;
   }
 
@@ -350,6 +352,14 @@ record PostgresqlCluster(
     if (!PathStamp.exists(standbySignal())) {
       write(standbySignal(), "", PRIVATE_MODE);
     }
+  }
+
+  void createNewTimelineSignal() throws IOException {
+    write(recoverySignal(), NEW_TIMELINE_SIGNAL, PRIVATE_MODE);
+  }
+
+  boolean hasUnfinishedNewTimeline() throws IOException {
+    return read(recoverySignal()).filter(NEW_TIMELINE_SIGNAL::equals).isPresent();
   }
 
   void createRewindMarker() throws IOException {

@@ -28,6 +28,18 @@ record PostgresqlConfig(
   /** The file in the data directory that ALTER SYSTEM writes; it is read last. */
   static final String AUTO_FILE = "postgresql.auto.conf";
 
+  /**
+   * A restore from a backup leaves these behind, and a primary ignores them. A replica would still
+   * confirm the commits after such a target, and discard them when it is promoted.
+   */
+  static final List<String> RECOVERY_TARGETS =
+      List.of(
+          "recovery_target",
+          "recovery_target_lsn",
+          "recovery_target_name",
+          "recovery_target_time",
+          "recovery_target_xid");
+
   /** The server refuses deeper includes; here they are ignored. */
   private static final int DEPTH_MAX = 10;
 
@@ -82,6 +94,18 @@ record PostgresqlConfig(
     }
     return new PostgresqlConfig(
         List.copyOf(config.assignments), List.copyOf(config.stamps), List.copyOf(config.defects));
+  }
+
+  /** Describes a recovery target that is set, with the remedy. */
+  Optional<String> findRecoveryTarget() {
+    return RECOVERY_TARGETS.stream()
+        .flatMap(name -> find(name).stream())
+        .filter(it -> !it.value().isEmpty())
+        .map(
+            it ->
+                "%s in %s would discard commits; remove it there, and restart PostgreSQL"
+                    .formatted(it.name(), it.file()))
+        .findFirst();
   }
 
   /** The files that include_dir reads, in postgresql.conf as in the access rules. */

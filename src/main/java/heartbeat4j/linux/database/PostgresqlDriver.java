@@ -49,7 +49,7 @@ final class PostgresqlDriver implements DatabaseDriver {
   }
 
   @Override
-  public DatabaseState inspect(Cluster cluster) throws IOException {
+  public DatabaseState inspect(ReplicationMembers cluster) throws IOException {
     try {
       DatabaseState state = inspector.inspect(cluster, updater.isRaised());
       Optional<PostgresqlCluster> inspected = inspector.cluster();
@@ -73,7 +73,7 @@ final class PostgresqlDriver implements DatabaseDriver {
   }
 
   @Override
-  public Outcome run(DriverOperation operation, Cluster cluster) {
+  public Outcome run(DriverOperation operation, ReplicationMembers cluster) {
     if (operation instanceof DriverOperation.Checkpoint) {
       return attempt(operation, cluster.self());
     }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import heartbeat4j.linux.DurableFile;
 import heartbeat4j.linux.HelperProcess;
+import heartbeat4j.linux.database.SharedFiles.ConfigFile;
 import heartbeat4j.protocol.model.resource.PostgresqlName;
 import heartbeat4j.protocol.replication.model.DatabaseState;
 import java.io.IOException;
@@ -26,9 +27,6 @@ public final class PostgresqlSetup {
 
   /** The role with which the nodes connect to each other. */
   public static final String ROLE = ConnectionStrings.ROLE;
-
-  /** The file in the configuration directory that names {@link Facts#logParent}. */
-  public static final String LOG_PARENT_FILE = "heartbeat.waldir";
 
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
@@ -102,9 +100,6 @@ public final class PostgresqlSetup {
       obstacles = List.copyOf(obstacles);
     }
   }
-
-  /** The text has one character for each byte, and the mode is such as {@code rw-r--r--}. */
-  public record ConfigFile(String text, String mode) {}
 
   PostgresqlSetup(PostgresqlInstance instance) {
     this.instance = instance;
@@ -181,7 +176,7 @@ public final class PostgresqlSetup {
   /** The operator's files that a copy of the data lacks, by their names. */
   public Map<String, ConfigFile> readConfigFiles() throws IOException {
     Map<String, ConfigFile> files = new SharedFiles(PostgresqlCluster.require(instance)).read();
-    files.remove(SettingsChange.ALTER_SYSTEM);
+    files.remove(SharedFiles.ALTER_SYSTEM);
     return files;
   }
 

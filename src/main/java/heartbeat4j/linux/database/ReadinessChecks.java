@@ -59,7 +59,7 @@ final class ReadinessChecks {
       Optional<Postmaster> postmaster,
       DatabaseState state,
       ServerMonitor session,
-      DatabaseDriver.Cluster members)
+      ReplicationMembers members)
       throws IOException {
     HostChecks host = new HostChecks(cluster, members.self());
     boolean answers = state.activity().acceptsConnections();
@@ -87,10 +87,7 @@ final class ReadinessChecks {
   }
 
   private void startIfDue(
-      Inputs inputs,
-      PostgresqlCluster cluster,
-      LogPosition position,
-      DatabaseDriver.Cluster members) {
+      Inputs inputs, PostgresqlCluster cluster, LogPosition position, ReplicationMembers members) {
     long now = System.nanoTime();
     if (!seen.equals(Optional.of(inputs))) {
       seen = Optional.of(inputs);
@@ -119,10 +116,7 @@ final class ReadinessChecks {
   }
 
   private void run(
-      Inputs inputs,
-      PostgresqlCluster cluster,
-      LogPosition position,
-      DatabaseDriver.Cluster members) {
+      Inputs inputs, PostgresqlCluster cluster, LogPosition position, ReplicationMembers members) {
     ServerReadiness readiness;
     try {
       readiness = check(inputs, cluster, position, members);
@@ -143,10 +137,7 @@ final class ReadinessChecks {
   }
 
   private ServerReadiness check(
-      Inputs inputs,
-      PostgresqlCluster cluster,
-      LogPosition position,
-      DatabaseDriver.Cluster members)
+      Inputs inputs, PostgresqlCluster cluster, LogPosition position, ReplicationMembers members)
       throws IOException {
     List<UnmetCondition> unmet = new ArrayList<>();
     new HostChecks(cluster, members.self()).trySettings(inputs.data).ifPresent(unmet::add);

@@ -45,8 +45,8 @@ record ReplicaTimeline(PostgresqlCluster cluster) {
   }
 
   /** Whether a running replica must be restarted to load the timeline. */
-  boolean needsRestart(ServerSample sample) {
-    return stored().filter(it -> !sample.settings().timeline().equals(it.toString())).isPresent();
+  boolean needsRestart(String loadedTimeline) {
+    return stored().filter(it -> !loadedTimeline.equals(it.toString())).isPresent();
   }
 
   Optional<Long> stored() {

@@ -28,7 +28,7 @@ final class ReservedConnection implements AutoCloseable {
     this.monitor = monitor;
   }
 
-  void update(PostgresqlCluster cluster, DatabaseState state, DatabaseDriver.Cluster members) {
+  void update(PostgresqlCluster cluster, DatabaseState state, ReplicationMembers members) {
     long replicas =
         state
             .primary()

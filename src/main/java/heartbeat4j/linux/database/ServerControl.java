@@ -239,7 +239,7 @@ final class ServerControl {
     // A copy can replace a directory that root has filled, and that the owner cannot enter.
     if (cluster.owns(cluster.dataDirectory())) {
       cluster.files().delete(Postmaster.pidFile(cluster));
-      if (new NewTimeline(cluster).isUnfinished()) {
+      if (cluster.hasUnfinishedNewTimeline()) {
         cluster.files().delete(cluster.recoverySignal());
       }
     }

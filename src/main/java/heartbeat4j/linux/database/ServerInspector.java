@@ -31,7 +31,7 @@ final class ServerInspector {
     this.monitor = monitor;
   }
 
-  synchronized DatabaseState inspect(DatabaseDriver.Cluster members, boolean keepsMoreLog)
+  synchronized DatabaseState inspect(ReplicationMembers members, boolean keepsMoreLog)
       throws IOException {
     if (cachedCluster.isEmpty() || !PathStamp.areCurrent(cachedCluster.get().config().stamps())) {
       cachedCluster = PostgresqlCluster.load(instance);
@@ -82,7 +82,7 @@ final class ServerInspector {
   }
 
   private DatabaseState inspectRunning(
-      PostgresqlCluster cluster, Postmaster postmaster, DatabaseDriver.Cluster members)
+      PostgresqlCluster cluster, Postmaster postmaster, ReplicationMembers members)
       throws IOException {
     ServerMonitor.Reading reading;
     if (postmaster.process().suspended()) {
@@ -135,7 +135,7 @@ final class ServerInspector {
       PostgresqlCluster cluster,
       ServerMonitor.Reading.Answered answer,
       String address,
-      DatabaseDriver.Cluster members)
+      ReplicationMembers members)
       throws IOException {
     ServerSample sample = answer.sample();
     boolean replica = sample.inRecovery();
@@ -158,11 +158,11 @@ final class ServerInspector {
 
   /** Whether a replica can follow its primary only after a restart. */
   static boolean needsRestart(PostgresqlCluster cluster, ServerSample sample) throws IOException {
-    return new ManagedSettings(cluster).isPausedByLimit(sample)
-        || new ReplicaTimeline(cluster).needsRestart(sample);
+    return new ManagedSettings(cluster).isPausedByLimit(sample.limitsIfPaused())
+        || new ReplicaTimeline(cluster).needsRestart(sample.settings().timeline());
   }
 
-  private DatabaseState inspectStopped(PostgresqlCluster cluster, DatabaseDriver.Cluster members)
+  private DatabaseState inspectStopped(PostgresqlCluster cluster, ReplicationMembers members)
       throws IOException {
     List<PathStamp> stamps =
         List.of(
@@ -211,7 +211,7 @@ final class ServerInspector {
 
   private DatabaseState describeFiles(
       PostgresqlCluster cluster,
-      DatabaseDriver.Cluster members,
+      ReplicationMembers members,
       Data data,
       Activity activity,
       LogPosition end)
@@ -229,8 +229,7 @@ final class ServerInspector {
         Optional.empty());
   }
 
-  private String upstreamOf(
-      PostgresqlCluster cluster, String conninfo, DatabaseDriver.Cluster members)
+  private String upstreamOf(PostgresqlCluster cluster, String conninfo, ReplicationMembers members)
       throws IOException {
     boolean detached =
         conninfo.isEmpty()
@@ -244,7 +243,7 @@ final class ServerInspector {
         : ConnectionStrings.addressOf(conninfo, instance, members.self());
   }
 
-  private static String address(DatabaseDriver.Cluster members, int port) {
+  private static String address(ReplicationMembers members, int port) {
     return members.host().map(it -> ConnectionStrings.address(it, String.valueOf(port))).orElse("");
   }
 }

@@ -134,7 +134,7 @@ record ServerSample(
         WalDirectory.parseOffset(row.get(8)));
   }
 
-  DatabaseState.Primary toPrimary(DatabaseDriver.Cluster members, long lastCommit) {
+  DatabaseState.Primary toPrimary(ReplicationMembers members, long lastCommit) {
     List<DatabaseState.Session> sessions = new ArrayList<>();
     List<String> hazards = new ArrayList<>();
     if (!settings.fsync) {

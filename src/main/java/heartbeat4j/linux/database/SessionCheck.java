@@ -21,8 +21,7 @@ import org.bouncycastle.crypto.macs.HMac;
 import org.bouncycastle.crypto.params.KeyParameter;
 
 /** Opens a new session, and lets the server examine its own configuration. */
-record SessionCheck(
-    PostgresqlCluster cluster, Postmaster postmaster, DatabaseDriver.Cluster members) {
+record SessionCheck(PostgresqlCluster cluster, Postmaster postmaster, ReplicationMembers members) {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   private static final Pattern AUTHENTICATION = Pattern.compile("password|pg_hba|[Aa]uthenti");

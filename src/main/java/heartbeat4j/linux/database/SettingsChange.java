@@ -2,7 +2,7 @@ package heartbeat4j.linux.database;
 
 import heartbeat4j.linux.HelperProcess;
 import heartbeat4j.linux.database.PostgresqlConfig.Assignment;
-import heartbeat4j.linux.database.PostgresqlSetup.ConfigFile;
+import heartbeat4j.linux.database.SharedFiles.ConfigFile;
 import heartbeat4j.protocol.replication.model.DatabaseState.Data;
 import heartbeat4j.protocol.replication.model.UnmetCondition;
 import java.io.IOException;
@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -22,15 +21,6 @@ import java.util.stream.Stream;
  * message of an {@link IOException} is a clause for the operator.
  */
 public final class SettingsChange {
-  public static final String RULES = "pg_hba.conf";
-  public static final String USER_MAPS = "pg_ident.conf";
-  public static final String ALTER_SYSTEM = PostgresqlConfig.AUTO_FILE;
-  public static final String BACKUP_SUFFIX = ".previous";
-
-  /** Each host keeps its own value of these. */
-  public static final Set<String> LOCATIONS =
-      Set.of("data_directory", "hba_file", "ident_file", "external_pid_file");
-
   /**
    * To print this value, the server does the first part of a start: it also checks the settings
    * against each other, and loads its libraries and TLS files. That needs the lock of the data
@@ -47,20 +37,20 @@ public final class SettingsChange {
   private static final Duration TRIAL_MAX = Duration.ofSeconds(30);
 
   private final PostgresqlInstance instance;
-  private final DatabaseDriver.Cluster members;
+  private final ReplicationMembers members;
   private final ServerControl control = new ServerControl();
   private final Map<String, Optional<ConfigFile>> replaced = new TreeMap<>();
 
   /** The cluster before the first {@link #install}, because new files may not load. */
   private Optional<PostgresqlCluster> before = Optional.empty();
 
-  SettingsChange(PostgresqlInstance instance, DatabaseDriver.Cluster members) {
+  SettingsChange(PostgresqlInstance instance, ReplicationMembers members) {
     this.instance = instance;
     this.members = members;
   }
 
   /** The change of an instance such as {@code 15/main}; this does no input or output. */
-  public static SettingsChange of(String instance, DatabaseDriver.Cluster members) {
+  public static SettingsChange of(String instance, ReplicationMembers members) {
     return new SettingsChange(PostgresqlInstance.parse(instance), members);
   }
 

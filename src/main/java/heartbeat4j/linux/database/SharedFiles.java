@@ -3,7 +3,6 @@ package heartbeat4j.linux.database;
 import static java.util.stream.Collectors.joining;
 
 import heartbeat4j.linux.database.PostgresqlConfig.Assignment;
-import heartbeat4j.linux.database.PostgresqlSetup.ConfigFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -22,7 +22,16 @@ import java.util.stream.Stream;
  * configuration directory; the access rules and the file of ALTER SYSTEM have their usual names,
  * wherever they are.
  */
-record SharedFiles(PostgresqlCluster cluster) {
+public record SharedFiles(PostgresqlCluster cluster) {
+  public static final String RULES = "pg_hba.conf";
+  public static final String USER_MAPS = "pg_ident.conf";
+  public static final String ALTER_SYSTEM = PostgresqlConfig.AUTO_FILE;
+  public static final String BACKUP_SUFFIX = ".previous";
+
+  /** Each host keeps its own value of these. */
+  public static final Set<String> LOCATIONS =
+      Set.of("data_directory", "hba_file", "ident_file", "external_pid_file");
+
   /** Reading more fails. */
   private static final int BYTES_MAX = 4 << 20;
 
@@ -36,6 +45,9 @@ record SharedFiles(PostgresqlCluster cluster) {
   /** The settings that say which role the server has, or where its recovery ends. */
   private static final Pattern ROLE_SETTING =
       Pattern.compile("primary_(conninfo|slot_name)|synchronous_standby_names|recovery_target.*");
+
+  /** The text has one character for each byte, and the mode is such as {@code rw-r--r--}. */
+  public record ConfigFile(String text, String mode) {}
 
   Map<String, ConfigFile> read() throws IOException {
     Map<String, ConfigFile> found = new TreeMap<>();
@@ -58,7 +70,7 @@ record SharedFiles(PostgresqlCluster cluster) {
   private List<Path> findPaths() throws IOException {
     List<Path> paths = new ArrayList<>();
     cluster.config().stamps().forEach(it -> paths.add(it.path()));
-    for (Path rules : List.of(pathOf(SettingsChange.RULES), pathOf(SettingsChange.USER_MAPS))) {
+    for (Path rules : List.of(pathOf(RULES), pathOf(USER_MAPS))) {
       paths.add(rules);
       for (var include : RULES_INCLUDE.matcher(cluster.read(rules).orElse("")).results().toList()) {
         Path path = rules.resolveSibling(include.group(1)).normalize();
@@ -77,7 +89,7 @@ record SharedFiles(PostgresqlCluster cluster) {
   }
 
   private String nameOf(Path path) {
-    return Stream.of(SettingsChange.RULES, SettingsChange.USER_MAPS, SettingsChange.ALTER_SYSTEM)
+    return Stream.of(RULES, USER_MAPS, ALTER_SYSTEM)
         .filter(it -> pathOf(it).equals(path))
         .findFirst()
         .orElseGet(() -> cluster.instance().configDirectory().relativize(path).toString());
@@ -86,10 +98,9 @@ record SharedFiles(PostgresqlCluster cluster) {
   Path pathOf(String name) {
     Optional<String> path =
         switch (name) {
-          case SettingsChange.RULES -> cluster.config().value("hba_file");
-          case SettingsChange.USER_MAPS -> cluster.config().value("ident_file");
-          case SettingsChange.ALTER_SYSTEM ->
-              cluster.config().value("data_directory").map(it -> it + "/" + name);
+          case RULES -> cluster.config().value("hba_file");
+          case USER_MAPS -> cluster.config().value("ident_file");
+          case ALTER_SYSTEM -> cluster.config().value("data_directory").map(it -> it + "/" + name);
           default -> Optional.empty();
         };
     return cluster.instance().configDirectory().resolve(path.orElse(name));
@@ -97,7 +108,7 @@ record SharedFiles(PostgresqlCluster cluster) {
 
   /** Only the file of ALTER SYSTEM has lines that are not shared. */
   private String selectLines(Path path, String text, boolean shared) {
-    if (!path.endsWith(SettingsChange.ALTER_SYSTEM)) {
+    if (!path.endsWith(ALTER_SYSTEM)) {
       return shared ? text : "";
     }
     return text.lines()
@@ -118,7 +129,7 @@ record SharedFiles(PostgresqlCluster cluster) {
     SortedMap<String, String> values = new TreeMap<>();
     cluster.config().assignments().stream()
         .filter(it -> isShared(it.file()) && !isManaged(it))
-        .filter(it -> !SettingsChange.LOCATIONS.contains(it.name()))
+        .filter(it -> !LOCATIONS.contains(it.name()))
         .forEach(it -> values.put(it.name(), it.value()));
     // It can have the node's own address, and has a comparison of its own.
     values.remove("listen_addresses");
@@ -136,7 +147,7 @@ record SharedFiles(PostgresqlCluster cluster) {
     if (text.isPresent()) {
       String mode = PosixFilePermissions.toString(Files.getPosixFilePermissions(path));
       former = Optional.of(new ConfigFile(selectLines(path, text.get(), true), mode));
-      cluster.write(pathOf(name + SettingsChange.BACKUP_SUFFIX), text.get(), mode);
+      cluster.write(pathOf(name + BACKUP_SUFFIX), text.get(), mode);
     }
     if (file.isEmpty()) {
       cluster.files().delete(path);

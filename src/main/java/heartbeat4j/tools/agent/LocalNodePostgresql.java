@@ -6,6 +6,8 @@ import heartbeat4j.config.model.ReplicatedDatabase;
 import heartbeat4j.daemon.control.RuntimePaths;
 import heartbeat4j.linux.database.DatabaseDriver;
 import heartbeat4j.linux.database.PostgresqlSetup;
+import heartbeat4j.linux.database.ReplicationMembers;
+import heartbeat4j.linux.database.SharedFiles;
 import heartbeat4j.linux.threads.Threads;
 import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.replication.model.DatabaseState;
@@ -88,9 +90,9 @@ public final class LocalNodePostgresql implements NodePostgresql, Closeable {
         database, _ -> DatabaseDriver.forPostgresql(instanceOf(database)));
   }
 
-  static DatabaseDriver.Cluster clusterOf(RuntimePaths paths, String database) {
+  static ReplicationMembers clusterOf(RuntimePaths paths, String database) {
     Configuration files = LocalNodeReplication.readConfiguration(paths);
-    return new DatabaseDriver.Cluster(
+    return new ReplicationMembers(
         files.self(), files.policy().nodes(), ownAddress(paths, files, database));
   }
 
@@ -119,7 +121,7 @@ public final class LocalNodePostgresql implements NodePostgresql, Closeable {
                     it instanceof MediumConfig.Ucast6 || it instanceof MediumConfig.Mcast6));
   }
 
-  static Map<String, NodeFile> toNodeFiles(Map<String, PostgresqlSetup.ConfigFile> found) {
+  static Map<String, NodeFile> toNodeFiles(Map<String, SharedFiles.ConfigFile> found) {
     Map<String, NodeFile> files = new TreeMap<>();
     found.forEach((name, file) -> files.put(name, NodeFile.of(file.text(), file.mode())));
     return files;
@@ -180,7 +182,7 @@ public final class LocalNodePostgresql implements NodePostgresql, Closeable {
   @Override
   public void startCopy(String database, DriverOperation.Source source) {
     DatabaseDriver driver = driverOf(database);
-    DatabaseDriver.Cluster cluster = clusterOf(paths, database);
+    ReplicationMembers cluster = clusterOf(paths, database);
     startInBackground(
         database,
         () -> {

@@ -2,8 +2,8 @@ package heartbeat4j.tools.agent;
 
 import heartbeat4j.daemon.control.RuntimePaths;
 import heartbeat4j.linux.database.PostgresqlSetup;
-import heartbeat4j.linux.database.PostgresqlSetup.ConfigFile;
 import heartbeat4j.linux.database.SettingsChange;
+import heartbeat4j.linux.database.SharedFiles.ConfigFile;
 import heartbeat4j.linux.threads.Threads;
 import heartbeat4j.tools.remote.HaCommands;
 import heartbeat4j.tools.remote.NodeException;

@@ -4,7 +4,7 @@ import static heartbeat4j.tools.remote.NodeException.refusal;
 import static java.util.stream.Collectors.joining;
 
 import heartbeat4j.config.model.ConfigText;
-import heartbeat4j.linux.database.SettingsChange;
+import heartbeat4j.linux.database.SharedFiles;
 import heartbeat4j.tools.agent.NodeFile;
 import heartbeat4j.tools.agent.NodeReplication.Stored;
 import heartbeat4j.tools.agent.NodeSettings.Managed;
@@ -125,7 +125,7 @@ final class ReplicaApply {
         changes.isEmpty()
             ? "The data nodes have the same files"
             : "Each former file is kept in the configuration directory, as NAME"
-                + SettingsChange.BACKUP_SUFFIX);
+                + SharedFiles.BACKUP_SUFFIX);
     String overridden = "warning: your edit has no effect until you run ALTER SYSTEM RESET ";
     nodes.keySet().stream()
         .flatMap(it -> copyTo(it).overriddenEdits())

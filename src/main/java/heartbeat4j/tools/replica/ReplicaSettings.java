@@ -2,7 +2,7 @@ package heartbeat4j.tools.replica;
 
 import heartbeat4j.linux.database.ListenAddresses;
 import heartbeat4j.linux.database.PostgresqlSetup;
-import heartbeat4j.linux.database.SettingsChange;
+import heartbeat4j.linux.database.SharedFiles;
 import heartbeat4j.tools.agent.NodeFile;
 import heartbeat4j.tools.agent.NodePostgresql.Server;
 import heartbeat4j.tools.agent.NodeSettings.Shared;
@@ -64,7 +64,7 @@ record ReplicaSettings(Server primary, Server replica) {
     List<String> theirs = SettingsCopy.activeLines(SettingsCopy.fileOf(copy().source(), name));
     return switch (name) {
       case MAIN -> lines.stream().allMatch(PACKAGED_SETTING.asMatchPredicate());
-      case SettingsChange.RULES ->
+      case SharedFiles.RULES ->
           lines.stream().allMatch(PACKAGED_RULE.asMatchPredicate().or(theirs::contains));
       default -> lines.isEmpty();
     };
@@ -74,7 +74,7 @@ record ReplicaSettings(Server primary, Server replica) {
   static boolean admits(Server server, String address) {
     return server
         .settings()
-        .getOrDefault(SettingsChange.RULES, NodeFile.MISSING)
+        .getOrDefault(SharedFiles.RULES, NodeFile.MISSING)
         .text()
         .lines()
         .anyMatch(

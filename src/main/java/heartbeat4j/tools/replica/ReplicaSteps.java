@@ -1,5 +1,6 @@
 package heartbeat4j.tools.replica;
 
+import heartbeat4j.linux.database.DiskLayout;
 import heartbeat4j.linux.database.PostgresqlSetup;
 import heartbeat4j.protocol.model.status.DatabaseStatus;
 import heartbeat4j.protocol.replication.model.DatabaseState.Data;
@@ -121,7 +122,7 @@ record ReplicaSteps(
       }
       node.inheritedLogParent(primary)
           .filter(_ -> targets.contains(node))
-          .map(it -> Map.of(PostgresqlSetup.LOG_PARENT_FILE, NodeFile.of(it + "\n", "rw-r--r--")))
+          .map(it -> Map.of(DiskLayout.LOG_PARENT_FILE, NodeFile.of(it + "\n", "rw-r--r--")))
           .ifPresent(it -> node.node().postgresql.writeSettings(database, it));
       node.node().postgresql.prepareHost(database, addresses, timeoutMillis, password);
       coordinator.print(node.name() + ": prepared PostgreSQL");

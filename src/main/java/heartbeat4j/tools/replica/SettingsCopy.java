@@ -3,7 +3,7 @@ package heartbeat4j.tools.replica;
 import static java.util.stream.Collectors.joining;
 
 import heartbeat4j.linux.database.PostgresqlSetup;
-import heartbeat4j.linux.database.SettingsChange;
+import heartbeat4j.linux.database.SharedFiles;
 import heartbeat4j.tools.agent.NodeFile;
 import heartbeat4j.tools.agent.NodeSettings.Shared;
 import heartbeat4j.tools.cluster.FileDiff;
@@ -39,11 +39,11 @@ record SettingsCopy(Shared source, Shared target) {
   /** The names of the edited settings for which a value from ALTER SYSTEM stays in force. */
   Stream<String> overriddenEdits() {
     List<String> overriding =
-        activeLines(fileOf(source, SettingsChange.ALTER_SYSTEM)).stream()
+        activeLines(fileOf(source, SharedFiles.ALTER_SYSTEM)).stream()
             .map(SettingsCopy::keyOf)
             .toList();
     return changes().keySet().stream()
-        .filter(it -> !it.equals(SettingsChange.ALTER_SYSTEM))
+        .filter(it -> !it.equals(SharedFiles.ALTER_SYSTEM))
         .flatMap(this::addedLines)
         .map(SettingsCopy::keyOf)
         .filter(overriding::contains);
@@ -84,7 +84,7 @@ record SettingsCopy(Shared source, Shared target) {
   }
 
   private static boolean isLocation(String line) {
-    return SettingsChange.LOCATIONS.contains(keyOf(line));
+    return SharedFiles.LOCATIONS.contains(keyOf(line));
   }
 
   static String keyOf(String line) {
