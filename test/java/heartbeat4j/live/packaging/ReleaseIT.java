@@ -11,8 +11,8 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import heartbeat4j.ProductText;
 import heartbeat4j.live.faults.DiskCluster;
-import heartbeat4j.live.lab.Await;
 import heartbeat4j.live.lab.Cluster;
+import heartbeat4j.live.lab.JsonKeys;
 import heartbeat4j.live.lab.LabHost;
 import heartbeat4j.live.lab.LabSsh;
 import heartbeat4j.live.lab.LabTest;
@@ -82,7 +82,7 @@ class ReleaseIT {
         switchVersion(host, program);
         cluster.awaitRscStatus("local", "local");
       }
-      awaitPublishedNames(primary, keys);
+      JsonKeys.awaitAll(keys, () -> publishedNames(primary));
     }
 
     assertEquals(started, SvcLog.of(cluster.lab).completedCalls(), cluster.lab::diagnostics);
@@ -408,6 +408,7 @@ class ReleaseIT {
       String file = "lib/director.orders";
       cluster.lab.await(
           "the overrides are stored", () -> host.has(file) && host.read(file).lines().count() == 3);
+      Set<String> keys = JsonKeys.of(command(host, "ha", "director", "--json"));
 
       host.powerCut();
       host.powerOn();
@@ -417,6 +418,7 @@ class ReleaseIT {
       for (String server : List.of("21:80 .*drained", "22:80 .*weight 7", "23:80 .*weight 3")) {
         assertTrue(view.lines().anyMatch(line -> line.matches(".*" + server + ".*")), view);
       }
+      JsonKeys.awaitAll(keys, () -> JsonKeys.of(command(host, "ha", "director", "--json")));
     }
   }
 
@@ -461,20 +463,14 @@ class ReleaseIT {
     return Long.parseLong(host.read("lib/hb_generation").strip());
   }
 
-  /** Some keys are absent at times, such as a health check's next run while the check runs. */
-  private void awaitPublishedNames(LabHost host, Set<String> keys) {
-    Set<String> missing = new TreeSet<>(keys);
-    Await.until(
-        "each JSON key and metric of the release has been printed",
-        () -> "missing: " + missing,
-        () -> {
-          missing.removeAll(publishedNames(host));
-          return missing.isEmpty();
-        });
-  }
-
+  /** The JSON keys of the commands that query a daemon, and the metrics. */
   private Set<String> publishedNames(LabHost host) {
-    Set<String> names = statusKeys(host);
+    Set<String> names = JsonKeys.of(command(host, "ha", "status", "--json"));
+    // Counters are named once they have counted.
+    names.removeIf(key -> key.startsWith(".ignored.") || key.startsWith(".dropped."));
+    JsonKeys.of(command(host, "ha", "history", "--json")).forEach(it -> names.add("history" + it));
+    JsonKeys.of(command(host, "ha", "plan", "--kill", host.name(), "--json"))
+        .forEach(it -> names.add("plan" + it));
     names.addAll(metricNames(host));
     return names;
   }
@@ -488,25 +484,6 @@ class ReleaseIT {
         .filter(line -> !line.startsWith("# HELP"))
         .map(line -> line.startsWith("#") ? line : line.replaceAll("=\"[^\"]*\"| \\S+$", ""))
         .toList();
-  }
-
-  private Set<String> statusKeys(LabHost host) {
-    Set<String> keys = new TreeSet<>();
-    addKeys("", JsonParser.parseString(command(host, "ha", "status", "--json")), keys);
-    // Counters are named once they have counted.
-    keys.removeIf(key -> key.startsWith(".ignored.") || key.startsWith(".dropped."));
-    return keys;
-  }
-
-  private static void addKeys(String path, JsonElement json, Set<String> keys) {
-    keys.add(path);
-    if (json.isJsonArray()) {
-      json.getAsJsonArray().forEach(each -> addKeys(path, each, keys));
-    } else if (json.isJsonObject()) {
-      json.getAsJsonObject()
-          .asMap()
-          .forEach((key, value) -> addKeys(path + "." + key, value, keys));
-    }
   }
 
   /** The host may have run the release, whose wording does not follow the constant. */

@@ -1,6 +1,5 @@
 package heartbeat4j.live.replication;
 
-import heartbeat4j.linux.database.PostgresqlSetup;
 import heartbeat4j.live.daemon.SystemdIT;
 import heartbeat4j.live.lab.Await;
 import heartbeat4j.live.lab.Lab;
@@ -9,6 +8,7 @@ import heartbeat4j.live.lab.LabHost;
 import heartbeat4j.live.lab.LabSsh;
 import heartbeat4j.live.lab.Pair;
 import heartbeat4j.live.lab.Shell;
+import heartbeat4j.protocol.model.resource.PostgresqlName;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -98,7 +98,7 @@ public final class DatabaseLab implements AutoCloseable {
   /** The newest server that is installed, or the oldest supported one, for the remedy. */
   private static String newestVersion() {
     int version = 30;
-    while (version > PostgresqlSetup.VERSION_MIN && !isInstalled(Integer.toString(version))) {
+    while (version > PostgresqlName.VERSION_MIN && !isInstalled(Integer.toString(version))) {
       version--;
     }
     return Integer.toString(version);
@@ -120,10 +120,16 @@ public final class DatabaseLab implements AutoCloseable {
    * @param haCfLines are added to the ha.cf of {@code ha init}, once the replication is set up
    */
   public static DatabaseLab replicated(Carol role, String... haCfLines) {
+    return replicated(role, _ -> {}, haCfLines);
+  }
+
+  /** Like the other method, but calls {@code prepare} for each host before its first daemon. */
+  static DatabaseLab replicated(Carol role, Consumer<LabHost> prepare, String... haCfLines) {
     return build(
         role,
         it -> {
           it.installPackages();
+          it.lab.hosts().forEach(prepare);
           sh(it.alice, APPLICATION);
           it.createCluster();
           sh(it.alice, "ha replica init " + DATABASE + " --yes");

@@ -1,61 +1,87 @@
 package heartbeat4j.live.replication;
 
+import static heartbeat4j.live.replication.DatabaseLab.localSql;
 import static heartbeat4j.live.replication.DatabaseLab.sh;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
+import com.google.gson.JsonParser;
+import heartbeat4j.live.lab.JsonKeys;
 import heartbeat4j.live.lab.LabHost;
 import heartbeat4j.live.lab.PreviousRelease;
+import heartbeat4j.live.lab.Program;
 import heartbeat4j.live.replication.DatabaseLab.Carol;
+import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.BeforeAll;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
-/** Upgrades a cluster with a replicated database from the previous release, one node at a time. */
+/**
+ * The previous release creates a cluster with a replicated database, which is then upgraded one
+ * node at a time while a client writes. Each step must keep every acknowledged row.
+ */
 @ResourceLock(SharedDatabaseLab.THIRD_LAB)
 class DatabaseUpgradeIT extends SharedDatabaseLab {
+  private static final Path HOME = Program.HOME.toAbsolutePath();
+
+  private final Path release = PreviousRelease.home();
+
   DatabaseUpgradeIT() {
     super(Carol.WITNESS);
   }
 
-  @BeforeAll
-  static void requireRelease() {
-    PreviousRelease.home();
+  @Override
+  void prepareHost(LabHost host) {
+    host.run("mount", "--bind", release.toString(), HOME.toString()).mustSucceed();
   }
 
   @Test
   void databaseMovesBetweenBothVersionsAndFailsOverWhileMixed() {
-    List.of(cluster.carol, cluster.bob, cluster.alice).forEach(this::downgrade);
-    // After this move, the release has written the record and the managed settings of each node.
-    moveAndAssertPrimary(replica());
+    assertRecovers();
+    cluster.lab.hosts().forEach(host -> assertEquals(PreviousRelease.VERSION, versionOn(host)));
+    LabHost upgraded = primary();
+    LabHost released = replica();
+    Set<String> keys = jsonKeys(upgraded);
 
-    LabHost released = primary();
-    LabHost upgraded = replica();
-    upgrade(upgraded);
-    moveAndAssertPrimary(upgraded);
+    upgradeInPlace(upgraded);
+    JsonKeys.awaitAll(keys, () -> jsonKeys(upgraded));
+    applySetting(upgraded, "5MB");
     moveAndAssertPrimary(released);
+    applySetting(released, "6MB");
 
     // The boot discards the mount, so this host returns upgraded.
     printOutage("power cut of the release's primary", released::powerCut);
     cluster.powerOn(released);
     assertRecovers();
     assertEquals(upgraded, primary());
-    upgrade(cluster.carol);
+    assertNotEquals(PreviousRelease.VERSION, versionOn(released));
+
+    upgradeInPlace(cluster.carol);
+    moveAndAssertPrimary(released);
   }
 
-  private void downgrade(LabHost host) {
-    restartAfter(host, "mount --bind " + PreviousRelease.home() + " " + homeOn(host));
-    assertOutput(host, "ha --version", 0, PreviousRelease.VERSION);
-  }
+  /** As the package does: the files are replaced under the daemon, which then restarts. */
+  private void upgradeInPlace(LabHost host) {
+    List<String> started = serverStartTimes();
 
-  private void upgrade(LabHost host) {
-    restartAfter(host, "umount --lazy " + homeOn(host));
-  }
+    sh(host, "umount --lazy " + HOME + "; ha restart --within 90");
 
-  private void restartAfter(LabHost host, String command) {
-    sh(host, "systemctl stop heartbeat; " + command);
-    startHeartbeat(host);
     assertRecovers();
+    assertNotEquals(PreviousRelease.VERSION, versionOn(host));
+    assertEquals(started, serverStartTimes(), cluster::diagnostics);
+  }
+
+  private List<String> serverStartTimes() {
+    return cluster.dataNodes().stream().map(SharedDatabaseLab::startTimeOfServer).toList();
+  }
+
+  private void applySetting(LabHost host, String workMemory) {
+    sh(host, "pg_conftool %s main set work_mem %s".formatted(DatabaseLab.VERSION, workMemory));
+    sh(host, "ha replica apply --yes");
+
+    assertRecovers();
+    cluster.dataNodes().forEach(it -> assertEquals(workMemory, localSql(it, "show work_mem")));
   }
 
   private void moveAndAssertPrimary(LabHost host) {
@@ -64,7 +90,14 @@ class DatabaseUpgradeIT extends SharedDatabaseLab {
     assertEquals(host, primary());
   }
 
-  private static String homeOn(LabHost host) {
-    return host.program().command("ha").replaceFirst("/bin/ha$", "");
+  private static Set<String> jsonKeys(LabHost host) {
+    return JsonKeys.of(sh(host, "ha replica --json"));
+  }
+
+  /** The version of the running daemon, without the name of the product. */
+  private static String versionOn(LabHost host) {
+    String status = host.command("ha", "status", "--json").text();
+    String version = JsonParser.parseString(status).getAsJsonObject().get("version").getAsString();
+    return version.replaceFirst(" .*", "");
   }
 }

@@ -87,11 +87,14 @@ abstract class SharedDatabaseLab {
     testName = test.getTestMethod().orElseThrow().getName();
     wrongOutputs.clear();
     if (cluster == null) {
-      cluster = DatabaseLab.replicated(carol, haCfLines);
+      cluster = DatabaseLab.replicated(carol, this::prepareHost, haCfLines);
       client = RowClient.start(cluster);
     }
     print("begins: " + test.getDisplayName());
   }
+
+  /** Lets a class change each host before the cluster is created. */
+  void prepareHost(LabHost host) {}
 
   private void finish(boolean passed) {
     boolean reusable = false;
