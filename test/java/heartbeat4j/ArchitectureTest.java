@@ -69,7 +69,13 @@ class ArchitectureTest {
       linux.state                     protocol.* linux
       linux.process                   protocol.* linux linux.log
       linux.storage                   linux
-      linux.database                  protocol.* linux linux.process
+      linux.database.cluster          protocol.* linux linux.process
+      linux.database.settings         protocol.* linux linux.database.*
+      linux.database.server           protocol.* linux linux.process linux.database.*
+      linux.database.data             protocol.* linux linux.process linux.database.*
+      linux.database.check            protocol.* linux linux.database.*
+      linux.database.setup            protocol.* linux linux.database.*
+      linux.database                  protocol.* linux linux.database.*
       linux.netlink                   protocol.* linux
       linux.packet                    protocol.* linux linux.netlink
       linux.address                   protocol.* linux linux.netlink linux.packet
@@ -288,7 +294,7 @@ class ArchitectureTest {
             + "|temporaryPath|describeCause";
 
     Set<String> users =
-        product.that(resideInAPackage("heartbeat4j.linux.database")).stream()
+        product.that(resideInAPackage("heartbeat4j.linux.database..")).stream()
             .flatMap(type -> type.getCodeUnitAccessesFromSelf().stream())
             .filter(
                 call ->

@@ -8,7 +8,7 @@ import heartbeat4j.daemon.replication.ReplicationHost;
 import heartbeat4j.daemon.replication.ReplicationManager;
 import heartbeat4j.daemon.runtime.DaemonContext;
 import heartbeat4j.linux.database.DatabaseDriver;
-import heartbeat4j.linux.database.PostgresqlSetup;
+import heartbeat4j.linux.database.setup.PostgresqlSetup;
 import heartbeat4j.linux.link.Device;
 import heartbeat4j.linux.log.Log;
 import heartbeat4j.protocol.model.Generation;

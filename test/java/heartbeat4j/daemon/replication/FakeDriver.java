@@ -1,7 +1,7 @@
 package heartbeat4j.daemon.replication;
 
 import heartbeat4j.linux.database.DatabaseDriver;
-import heartbeat4j.linux.database.ReplicationMembers;
+import heartbeat4j.linux.database.cluster.ReplicationMembers;
 import heartbeat4j.protocol.replication.model.DatabaseState;
 import heartbeat4j.protocol.replication.model.DriverOperation;
 import heartbeat4j.protocol.replication.model.LogPosition;

@@ -7,6 +7,16 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.linux.database.cluster.PathStamp;
+import heartbeat4j.linux.database.cluster.PostgresqlConfig;
+import heartbeat4j.linux.database.cluster.ReplicationMembers;
+import heartbeat4j.linux.database.cluster.SourceServer;
+import heartbeat4j.linux.database.settings.AccessRules;
+import heartbeat4j.linux.database.settings.DerivedFiles;
+import heartbeat4j.linux.database.settings.KeepSize;
+import heartbeat4j.linux.database.settings.ManagedSettings;
+import heartbeat4j.linux.database.settings.SharedFiles;
+import heartbeat4j.linux.database.setup.SettingsChange;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.replication.model.DatabaseState;
 import heartbeat4j.protocol.replication.model.DatabaseState.Activity;

@@ -4,6 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.linux.database.cluster.ClusterProcesses;
+import heartbeat4j.linux.database.cluster.Postmaster;
+import heartbeat4j.linux.database.data.ArchiveBacklog;
+import heartbeat4j.linux.database.server.RecoveryProgress;
+import heartbeat4j.linux.database.server.ServerControl;
+import heartbeat4j.linux.database.settings.ReplicaTimeline;
 import heartbeat4j.protocol.replication.model.DatabaseState.Activity;
 import heartbeat4j.protocol.replication.model.DatabaseState.Data;
 import heartbeat4j.protocol.replication.model.DriverOperation;

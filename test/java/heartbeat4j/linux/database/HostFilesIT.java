@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.linux.HelperProcess;
+import heartbeat4j.linux.database.cluster.ProgramErrors;
+import heartbeat4j.linux.database.data.HostFiles;
 import heartbeat4j.protocol.replication.model.DatabaseState.Activity;
 import heartbeat4j.protocol.replication.model.DatabaseState.Data;
 import heartbeat4j.protocol.replication.model.DriverOperation.Checkpoint;

@@ -4,6 +4,8 @@ import static heartbeat4j.linux.database.PostgresqlNode.shell;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.linux.database.cluster.TimelineHistory;
+import heartbeat4j.linux.database.cluster.WalDirectory;
 import heartbeat4j.protocol.replication.model.DatabaseState.Activity;
 import heartbeat4j.protocol.replication.model.DriverOperation.Follow;
 import heartbeat4j.protocol.replication.model.DriverOperation.Start;

@@ -2,6 +2,7 @@ package heartbeat4j.linux.database;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import heartbeat4j.linux.database.settings.ListenAddresses;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -11,6 +11,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.linux.HelperProcess;
 import heartbeat4j.linux.Libc;
+import heartbeat4j.linux.database.cluster.ClusterProcesses;
+import heartbeat4j.linux.database.cluster.ConnectionStrings;
+import heartbeat4j.linux.database.cluster.Postmaster;
+import heartbeat4j.linux.database.cluster.WalDirectory;
+import heartbeat4j.linux.database.setup.PostgresqlSetup;
 import heartbeat4j.protocol.replication.model.DatabaseState;
 import heartbeat4j.protocol.replication.model.DatabaseState.Activity;
 import heartbeat4j.protocol.replication.model.DatabaseState.Data;

@@ -7,6 +7,13 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import heartbeat4j.linux.HelperProcess;
 import heartbeat4j.linux.Libc;
+import heartbeat4j.linux.database.cluster.ClusterProcesses;
+import heartbeat4j.linux.database.cluster.PostgresqlCluster;
+import heartbeat4j.linux.database.cluster.PostgresqlInstance;
+import heartbeat4j.linux.database.cluster.Postmaster;
+import heartbeat4j.linux.database.cluster.ProgramErrors;
+import heartbeat4j.linux.database.cluster.ReplicationMembers;
+import heartbeat4j.linux.database.setup.PostgresqlSetup;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.resource.PostgresqlName;
 import heartbeat4j.protocol.replication.model.DatabaseState;

@@ -9,6 +9,15 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.linux.database.cluster.ClusterProcesses;
+import heartbeat4j.linux.database.cluster.ConnectionStrings;
+import heartbeat4j.linux.database.cluster.Postmaster;
+import heartbeat4j.linux.database.cluster.ProgramErrors;
+import heartbeat4j.linux.database.cluster.PsqlSession;
+import heartbeat4j.linux.database.cluster.SourceServer;
+import heartbeat4j.linux.database.cluster.TimelineHistory;
+import heartbeat4j.linux.database.cluster.WalDirectory;
+import heartbeat4j.linux.database.settings.ManagedSettings;
 import heartbeat4j.protocol.replication.model.DatabaseState;
 import heartbeat4j.protocol.replication.model.DatabaseState.Activity;
 import heartbeat4j.protocol.replication.model.DatabaseState.Data;

@@ -3,6 +3,7 @@ package heartbeat4j.linux.database;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.linux.HelperProcess;
+import heartbeat4j.linux.database.cluster.ClusterProcesses;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -2,6 +2,7 @@ package heartbeat4j.linux.database;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import heartbeat4j.linux.database.server.UnreachableClients;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;

@@ -4,6 +4,7 @@ import static heartbeat4j.linux.database.PostgresqlNode.shell;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import heartbeat4j.linux.database.cluster.Postmaster;
 import heartbeat4j.protocol.replication.model.DriverOperation.Copy;
 import heartbeat4j.protocol.replication.model.DriverOperation.Start;
 import heartbeat4j.protocol.replication.model.DriverOperation.Stop;

@@ -1,6 +1,6 @@
 package heartbeat4j.tools.cluster;
 
-import heartbeat4j.linux.database.PostgresqlSetup;
+import heartbeat4j.linux.database.setup.PostgresqlSetup;
 import heartbeat4j.protocol.replication.model.DatabaseState.Data;
 import heartbeat4j.protocol.replication.model.DriverOperation;
 import heartbeat4j.protocol.replication.model.LogPosition;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.linux.database.DiskLayout;
+import heartbeat4j.linux.database.cluster.DiskLayout;
 import heartbeat4j.linux.state.ReplicationFile;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.resource.PostgresqlName;

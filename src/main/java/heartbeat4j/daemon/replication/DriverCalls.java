@@ -3,7 +3,7 @@ package heartbeat4j.daemon.replication;
 import heartbeat4j.config.model.DatabaseResource;
 import heartbeat4j.config.model.ReplicatedDatabase;
 import heartbeat4j.linux.database.DatabaseDriver;
-import heartbeat4j.linux.database.ReplicationMembers;
+import heartbeat4j.linux.database.cluster.ReplicationMembers;
 import heartbeat4j.linux.threads.Threads;
 import heartbeat4j.linux.threads.WorkerPool;
 import heartbeat4j.protocol.model.Moment;

@@ -1,5 +1,7 @@
 package heartbeat4j.linux.database;
 
+import heartbeat4j.linux.database.cluster.PostgresqlInstance;
+import heartbeat4j.linux.database.cluster.ReplicationMembers;
 import heartbeat4j.protocol.replication.model.DatabaseState;
 import heartbeat4j.protocol.replication.model.DriverOperation;
 import java.io.IOException;

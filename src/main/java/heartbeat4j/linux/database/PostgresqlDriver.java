@@ -1,6 +1,24 @@
 package heartbeat4j.linux.database;
 
 import heartbeat4j.linux.Libc;
+import heartbeat4j.linux.database.cluster.ClusterProcesses;
+import heartbeat4j.linux.database.cluster.DataIdentity;
+import heartbeat4j.linux.database.cluster.PostgresqlCluster;
+import heartbeat4j.linux.database.cluster.PostgresqlInstance;
+import heartbeat4j.linux.database.cluster.Postmaster;
+import heartbeat4j.linux.database.cluster.ProgramErrors;
+import heartbeat4j.linux.database.cluster.ReplicationMembers;
+import heartbeat4j.linux.database.data.ArchiveBacklog;
+import heartbeat4j.linux.database.data.BacklogArchiver;
+import heartbeat4j.linux.database.data.DataCopy;
+import heartbeat4j.linux.database.data.DataRewind;
+import heartbeat4j.linux.database.data.NewTimeline;
+import heartbeat4j.linux.database.server.ReservedConnection;
+import heartbeat4j.linux.database.server.ServerControl;
+import heartbeat4j.linux.database.server.ServerMonitor;
+import heartbeat4j.linux.database.server.SettingsUpdater;
+import heartbeat4j.linux.database.settings.ManagedSettings;
+import heartbeat4j.linux.database.settings.ReplicaTimeline;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.replication.model.DatabaseState;
 import heartbeat4j.protocol.replication.model.DatabaseState.Data;

@@ -1,6 +1,14 @@
 package heartbeat4j.linux.database;
 
 import heartbeat4j.linux.Libc;
+import heartbeat4j.linux.database.check.SessionCheck;
+import heartbeat4j.linux.database.cluster.ClusterProcesses;
+import heartbeat4j.linux.database.cluster.PathStamp;
+import heartbeat4j.linux.database.cluster.PostgresqlCluster;
+import heartbeat4j.linux.database.cluster.Postmaster;
+import heartbeat4j.linux.database.server.ServerControl;
+import heartbeat4j.linux.database.server.ServerMonitor;
+import heartbeat4j.linux.database.settings.ManagedSettings;
 import heartbeat4j.protocol.replication.model.Requirement;
 import java.io.IOException;
 import java.nio.file.Path;

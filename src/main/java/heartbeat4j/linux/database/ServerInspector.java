@@ -1,5 +1,25 @@
 package heartbeat4j.linux.database;
 
+import heartbeat4j.linux.database.check.HostChecks;
+import heartbeat4j.linux.database.check.ReadinessChecks;
+import heartbeat4j.linux.database.cluster.ClusterProcesses;
+import heartbeat4j.linux.database.cluster.ConnectionStrings;
+import heartbeat4j.linux.database.cluster.ControlData;
+import heartbeat4j.linux.database.cluster.DataIdentity;
+import heartbeat4j.linux.database.cluster.PathStamp;
+import heartbeat4j.linux.database.cluster.PostgresqlCluster;
+import heartbeat4j.linux.database.cluster.PostgresqlInstance;
+import heartbeat4j.linux.database.cluster.Postmaster;
+import heartbeat4j.linux.database.cluster.ReplicationMembers;
+import heartbeat4j.linux.database.cluster.WalDirectory;
+import heartbeat4j.linux.database.data.RestoreCheck;
+import heartbeat4j.linux.database.server.RecoveryProgress;
+import heartbeat4j.linux.database.server.ServerControl;
+import heartbeat4j.linux.database.server.ServerMonitor;
+import heartbeat4j.linux.database.server.ServerSample;
+import heartbeat4j.linux.database.settings.KeepSize;
+import heartbeat4j.linux.database.settings.ManagedSettings;
+import heartbeat4j.linux.database.settings.ReplicaTimeline;
 import heartbeat4j.protocol.replication.model.DataOrigin;
 import heartbeat4j.protocol.replication.model.DatabaseState;
 import heartbeat4j.protocol.replication.model.DatabaseState.Activity;

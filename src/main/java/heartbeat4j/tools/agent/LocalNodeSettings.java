@@ -1,9 +1,9 @@
 package heartbeat4j.tools.agent;
 
 import heartbeat4j.daemon.control.RuntimePaths;
-import heartbeat4j.linux.database.PostgresqlSetup;
-import heartbeat4j.linux.database.SettingsChange;
-import heartbeat4j.linux.database.SharedFiles.ConfigFile;
+import heartbeat4j.linux.database.settings.SharedFiles.ConfigFile;
+import heartbeat4j.linux.database.setup.PostgresqlSetup;
+import heartbeat4j.linux.database.setup.SettingsChange;
 import heartbeat4j.linux.threads.Threads;
 import heartbeat4j.tools.remote.HaCommands;
 import heartbeat4j.tools.remote.NodeException;

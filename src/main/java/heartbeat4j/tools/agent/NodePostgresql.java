@@ -1,6 +1,6 @@
 package heartbeat4j.tools.agent;
 
-import heartbeat4j.linux.database.PostgresqlSetup;
+import heartbeat4j.linux.database.setup.PostgresqlSetup;
 import heartbeat4j.protocol.replication.model.DriverOperation;
 import java.util.List;
 import java.util.Map;

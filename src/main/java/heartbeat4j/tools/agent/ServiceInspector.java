@@ -7,7 +7,7 @@ import heartbeat4j.config.model.AgentAdapter;
 import heartbeat4j.config.model.DatabaseResource;
 import heartbeat4j.config.model.HostFacts;
 import heartbeat4j.daemon.control.RuntimePaths;
-import heartbeat4j.linux.database.PostgresqlSetup;
+import heartbeat4j.linux.database.setup.PostgresqlSetup;
 import heartbeat4j.linux.process.ScriptEnvironment;
 import heartbeat4j.protocol.model.ShellWords;
 import heartbeat4j.protocol.model.resource.Resource;

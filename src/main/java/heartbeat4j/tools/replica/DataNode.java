@@ -1,6 +1,6 @@
 package heartbeat4j.tools.replica;
 
-import heartbeat4j.linux.database.PostgresqlSetup;
+import heartbeat4j.linux.database.setup.PostgresqlSetup;
 import heartbeat4j.protocol.model.resource.PostgresqlName;
 import heartbeat4j.protocol.model.status.DatabaseStatus;
 import heartbeat4j.tools.agent.NodePostgresql;

@@ -4,7 +4,7 @@ import static heartbeat4j.tools.remote.NodeException.refusal;
 import static java.util.stream.Collectors.joining;
 
 import heartbeat4j.config.model.ConfigText;
-import heartbeat4j.linux.database.SharedFiles;
+import heartbeat4j.linux.database.settings.SharedFiles;
 import heartbeat4j.tools.agent.NodeFile;
 import heartbeat4j.tools.agent.NodeReplication.Stored;
 import heartbeat4j.tools.agent.NodeSettings.Managed;

@@ -2,7 +2,7 @@ package heartbeat4j.tools.replica;
 
 import static heartbeat4j.tools.remote.NodeException.refusal;
 
-import heartbeat4j.linux.database.PostgresqlSetup;
+import heartbeat4j.linux.database.setup.PostgresqlSetup;
 import heartbeat4j.protocol.model.resource.PostgresqlName;
 import heartbeat4j.tools.agent.DaemonView;
 import heartbeat4j.tools.agent.NodeFile;

@@ -1,7 +1,7 @@
 package heartbeat4j.tools.replica;
 
-import heartbeat4j.linux.database.DiskLayout;
-import heartbeat4j.linux.database.PostgresqlSetup;
+import heartbeat4j.linux.database.cluster.DiskLayout;
+import heartbeat4j.linux.database.setup.PostgresqlSetup;
 import heartbeat4j.protocol.model.status.DatabaseStatus;
 import heartbeat4j.protocol.replication.model.DatabaseState.Data;
 import heartbeat4j.tools.agent.NodeFile;

@@ -2,8 +2,8 @@ package heartbeat4j.tools.replica;
 
 import static java.util.stream.Collectors.joining;
 
-import heartbeat4j.linux.database.PostgresqlSetup;
-import heartbeat4j.linux.database.SharedFiles;
+import heartbeat4j.linux.database.settings.SharedFiles;
+import heartbeat4j.linux.database.setup.PostgresqlSetup;
 import heartbeat4j.tools.agent.NodeFile;
 import heartbeat4j.tools.agent.NodeSettings.Shared;
 import heartbeat4j.tools.cluster.FileDiff;

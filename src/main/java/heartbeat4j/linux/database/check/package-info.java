@@ -1,0 +1,2 @@
+/** Tests whether this node could take over the database, and serve its clients. */
+package heartbeat4j.linux.database.check;

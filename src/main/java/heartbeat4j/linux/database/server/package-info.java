@@ -1,0 +1,2 @@
+/** Starts, stops, reloads and observes the server. */
+package heartbeat4j.linux.database.server;
