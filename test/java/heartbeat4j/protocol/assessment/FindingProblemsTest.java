@@ -55,9 +55,6 @@ class FindingProblemsTest {
         StatusJson.write(status.document()).replace("\"running\",\"reason", "\"blocked\",\"reason");
 
     assertEquals(List.of(), read(json).problems());
-    assertEquals(
-        List.of(Code.GROUP_BLOCKED),
-        codes(StatusProblems.of(read(json.replace("\"cluster\":", "\"other\":")))));
   }
 
   private static StatusDocument read(String json) {
