@@ -26,6 +26,7 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+      - uses: ./.github/actions/setup-maven
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
@@ -52,13 +53,14 @@ jobs:
       - name: Install the build tools
         run: |
           apt-get update
-          apt-get install -y --no-install-recommends binutils ca-certificates git maven procps
+          apt-get install -y --no-install-recommends binutils ca-certificates curl git procps
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v5
         with:
-          # The upgrade tests build earlier releases from the history.
+          # The upgrade tests build the previous release from the history.
           fetch-depth: 0
           persist-credentials: false
+      - uses: ./.github/actions/setup-maven
       - uses: actions/setup-java@v5
         with:
           distribution: temurin

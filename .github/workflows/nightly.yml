@@ -26,6 +26,7 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+      - uses: ./.github/actions/setup-maven
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
