@@ -67,7 +67,7 @@ public enum Exemption {
 
   UNRELIABLE_STATUS("Resource scripts and the fencing device report truthfully"),
   PAUSED_HOST("Where a VM can be paused or a host suspended, only a fencing device is safe"),
-  EARLIER_VERSION("All nodes run 4.5.0"),
+  EARLIER_VERSION("All nodes run 4.5.0 or newer"),
 
   // ---- the guarantee table ----
 
