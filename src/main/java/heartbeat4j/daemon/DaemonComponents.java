@@ -385,7 +385,7 @@ final class DaemonComponents implements LinkListener {
 
   private List<GroupPlacement> recordPlacements(Engine engine, Moment now) {
     groupAges.recordMemberChange(engine.lastMemberChangeAt(now));
-    List<GroupPlacement> placements = engine.groupPlacements(now);
+    List<GroupPlacement> placements = engine.groupPlacements();
     historyService().recorder().observePlacements(now, placements);
     return placements;
   }
@@ -445,7 +445,7 @@ final class DaemonComponents implements LinkListener {
   }
 
   private boolean runsHere(Engine engine, GroupName group) {
-    return engine.groupPlacements(context.now()).stream()
+    return engine.groupPlacements().stream()
         .anyMatch(
             it -> it.group().equals(group) && it.owners().contains(context.configuration().self()));
   }

@@ -27,7 +27,7 @@ final class RehearsalTrigger {
     if (cameToRest
         && !started
         && TakeoverRehearsal.isWorthwhile(config.policy())
-        && engine.groupPlacements(context.now()).stream()
+        && engine.groupPlacements().stream()
             .noneMatch(it -> it.owners().contains(config.policy().self()))) {
       started =
           Threads.tryStart(

@@ -17,6 +17,7 @@ import heartbeat4j.protocol.model.policy.CurrentPolicy;
 import heartbeat4j.protocol.model.policy.Failback;
 import heartbeat4j.protocol.model.policy.HealthRules;
 import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.status.HealthCheckStatus;
 import heartbeat4j.protocol.model.status.Status;
 import heartbeat4j.protocol.model.step.Event;
 import heartbeat4j.protocol.model.step.Outbox;
@@ -26,6 +27,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 class ChecksTest {
@@ -71,7 +73,7 @@ class ChecksTest {
     assertEquals(HealthPenalty.NONE, healthChecks.penalty());
     assertTrue(healthChecks.isAnyUndecided(START));
     assertFalse(healthChecks.isAnyUndecided(after(seconds(60))), "it may never answer");
-    assertEquals(Optional.empty(), healthChecks.views(START).getFirst().good());
+    assertEquals(Optional.empty(), healthChecks.views(START).getFirst().passing());
   }
 
   @Test
@@ -201,8 +203,8 @@ class ChecksTest {
     recordResults(healthChecks, DISK, false);
 
     assertEquals(30, healthChecks.penalty().penaltyFor(WEB));
-    Status.CheckView view = healthChecks.views(after(seconds(4))).getFirst();
-    assertEquals(Optional.of(seconds(4)), view.resultAge());
+    HealthCheckStatus view = healthChecks.views(after(seconds(4))).getFirst();
+    assertEquals(OptionalLong.of(4000), view.resultAgeMillis());
     assertEquals(1, healthChecks.views(START).size());
   }
 }

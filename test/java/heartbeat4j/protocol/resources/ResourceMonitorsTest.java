@@ -451,8 +451,8 @@ class ResourceMonitorsTest {
 
     advance(TargetState.WANTED, seconds(59));
     var view = runner.monitors().views(now).getFirst();
-    assertEquals(Optional.empty(), view.good());
-    assertTrue(view.detail().startsWith("in its start grace period: "), view.detail());
+    assertEquals(Optional.empty(), view.passing());
+    assertTrue(view.lastResult().startsWith("in its start grace period: "), view.lastResult());
     advance(TargetState.WANTED, seconds(5));
     assertEquals(0, restarts());
 

@@ -160,7 +160,8 @@ class ManualOutputTest {
   private void runForSeconds(int seconds) {
     for (int i = 0; i < seconds; i++) {
       world.scheduler().runUntil(world.now() + Time.SECOND);
-      bob.input(engine -> ages.sample(bob.moment(), engine.isSteady(), engine::groupPlacements));
+      bob.input(
+          engine -> ages.sample(bob.moment(), engine.isSteady(), _ -> engine.groupPlacements()));
     }
   }
 

@@ -6,7 +6,7 @@ import heartbeat4j.protocol.model.AdminSetting;
 import heartbeat4j.protocol.model.AdminSetting.Kind;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.Resource;
-import heartbeat4j.protocol.model.status.AdminStatus;
+import heartbeat4j.protocol.model.status.AdminView;
 import heartbeat4j.protocol.model.step.Event;
 import heartbeat4j.sim.RunFeature;
 import heartbeat4j.sim.RunSpec;
@@ -60,8 +60,8 @@ public final class AdminChaos {
 
   private void randomCommand() {
     Machine machine = any(world.machines());
-    List<AdminStatus.Setting> active =
-        settings(machine).stream().filter(it -> mayChange(it.kind())).toList();
+    List<AdminView.Setting> active =
+        settings(machine).stream().filter(it -> mayChange(kindOf(it))).toList();
     if (random.nextInt(3) < active.size()) {
       end(machine, any(active));
       return;
@@ -82,13 +82,16 @@ public final class AdminChaos {
     return kind != Kind.MAINTENANCE || manualMoves.isEmpty();
   }
 
-  private static List<AdminStatus.Setting> settings(Machine machine) {
+  private static List<AdminView.Setting> settings(Machine machine) {
     return machine.status().map(it -> it.admin().settings()).orElse(List.of());
   }
 
-  private void end(Machine machine, AdminStatus.Setting setting) {
-    String target = setting.target().equals(AdminSetting.CLUSTER) ? "" : setting.target();
-    command(machine, setting.kind(), target, false, Optional.empty());
+  private void end(Machine machine, AdminView.Setting setting) {
+    command(machine, kindOf(setting), setting.target().orElse(""), false, Optional.empty());
+  }
+
+  private static Kind kindOf(AdminView.Setting setting) {
+    return Kind.valueOf(setting.kind().constant().orElseThrow().name());
   }
 
   private void command(Machine on, Kind kind, String target, boolean set, Optional<Duration> time) {

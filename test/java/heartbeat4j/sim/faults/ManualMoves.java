@@ -1,11 +1,11 @@
 package heartbeat4j.sim.faults;
 
-import heartbeat4j.protocol.model.AdminSetting;
 import heartbeat4j.protocol.model.AdminSetting.Kind;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.resource.Resource;
-import heartbeat4j.protocol.model.status.AdminStatus;
+import heartbeat4j.protocol.model.status.AdminView;
+import heartbeat4j.protocol.model.status.SettingKind;
 import heartbeat4j.protocol.model.status.Status;
 import heartbeat4j.protocol.model.step.Event;
 import heartbeat4j.sim.world.EngineProgram;
@@ -97,14 +97,13 @@ final class ManualMoves {
   private void end() {
     ending = true;
     Machine machine = any(world.machines());
-    List<AdminStatus.Setting> settings =
+    List<AdminView.Setting> settings =
         admin(machine).stream()
             .flatMap(it -> it.settings().stream())
-            .filter(it -> it.kind() == Kind.MAINTENANCE)
+            .filter(it -> it.kind().is(SettingKind.MAINTENANCE))
             .toList();
     if (!settings.isEmpty()) {
-      String target = any(settings).target();
-      command(machine, target.equals(AdminSetting.CLUSTER) ? "" : target, false);
+      command(machine, any(settings).target().orElse(""), false);
     }
   }
 
@@ -161,10 +160,11 @@ final class ManualMoves {
     if (!machine.daemonRuns()) {
       return _ -> true;
     }
-    List<GroupName> unmanaged =
-        admin(machine).filter(it -> !it.probing()).map(AdminStatus::unmanaged).orElse(List.of());
+    List<String> unmanaged =
+        admin(machine).filter(it -> !it.probing()).map(AdminView::unmanaged).orElse(List.of());
     return slot -> {
-      List<GroupName> names = lines(machine, slot.resource()).stream().map(Group::name).toList();
+      List<String> names =
+          lines(machine, slot.resource()).stream().map(it -> it.name().text()).toList();
       boolean starting = machine.scripts().active().contains(slot) && !machine.scripts().runs(slot);
       return !starting && !names.isEmpty() && unmanaged.containsAll(names);
     };
@@ -196,7 +196,8 @@ final class ManualMoves {
     Machine host = copy.host();
     return lines(host, copy.slot().resource()).stream()
         .map(Group::name)
-        .filter(group -> admin(host).filter(it -> !it.unmanaged().contains(group)).isPresent())
+        .filter(
+            group -> admin(host).filter(it -> !it.unmanaged().contains(group.text())).isPresent())
         .anyMatch(host.scripts()::runsAll);
   }
 
@@ -250,7 +251,7 @@ final class ManualMoves {
         .toList();
   }
 
-  private static Optional<AdminStatus> admin(Machine machine) {
+  private static Optional<AdminView> admin(Machine machine) {
     return machine.status().map(it -> it.admin());
   }
 

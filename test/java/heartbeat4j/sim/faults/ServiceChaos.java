@@ -153,8 +153,8 @@ public final class ServiceChaos {
   private static boolean hasFailedCheck(Machine machine) {
     return machine.status().stream()
         .flatMap(status -> status.checks().stream())
-        .filter(check -> !check.check().name().equals(ReplicatedGroup.CHECK.name()))
-        .anyMatch(check -> check.good().equals(Optional.of(false)));
+        .filter(check -> !check.name().equals(ReplicatedGroup.CHECK.name().text()))
+        .anyMatch(check -> check.passing().equals(Optional.of(false)));
   }
 
   /** Verifies that a service that keeps failing on one node of a pair moves to the other. */

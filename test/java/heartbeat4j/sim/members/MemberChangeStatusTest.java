@@ -131,7 +131,7 @@ class MemberChangeStatusTest {
     machine.input(
         engine -> {
           groupAges.recordMemberChange(engine.lastMemberChangeAt(machine.moment()));
-          groupAges.update(machine.moment(), engine.groupPlacements(machine.moment()));
+          groupAges.update(machine.moment(), engine.groupPlacements());
         });
   }
 

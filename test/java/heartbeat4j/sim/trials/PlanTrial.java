@@ -321,9 +321,10 @@ final class PlanTrial {
   private List<NodeName> runningOn(ClusterSnapshot before, GroupName group) {
     boolean partly =
         !before.policy().groups().contains(world.group(group))
-            && statuses().anyMatch(it -> it.admin().unmanaged().contains(group));
+            && statuses().anyMatch(it -> it.admin().unmanaged().contains(group.text()));
     List<NodeName> shortened = runningUpToDisabled(before, group);
-    if (!shortened.isEmpty() && statuses().noneMatch(it -> it.admin().disabled().contains(group))) {
+    if (!shortened.isEmpty()
+        && statuses().noneMatch(it -> it.admin().disabled().contains(group.text()))) {
       return shortened;
     }
     return world.machines().stream()

@@ -6,8 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.daemon.control.status.StatusFixture;
 import heartbeat4j.protocol.model.AdminSetting;
-import heartbeat4j.protocol.model.NodeName;
-import heartbeat4j.protocol.model.status.AdminStatus;
+import heartbeat4j.protocol.model.status.AdminView;
+import heartbeat4j.protocol.model.status.OpenEnum;
+import heartbeat4j.protocol.model.status.SettingKind;
 import heartbeat4j.tools.Ha;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -33,28 +34,27 @@ class GroupSelectionTest {
 
   @Test
   void noGroupIsDisabledUnlessAllCanBe() {
-    int spare = AdminSetting.ON_MAX - StatusFixture.with(AdminStatus.NONE).groups().size();
+    int spare = AdminSetting.ON_MAX - StatusFixture.with(AdminView.NONE).groups().size();
 
     assertFalse(isRefusedWithOtherSettings(spare));
     assertTrue(isRefusedWithOtherSettings(spare + 1));
   }
 
   private static boolean isRefusedWithOtherSettings(int count) {
-    List<AdminStatus.Setting> settings =
+    List<AdminView.Setting> settings =
         IntStream.range(0, count)
             .mapToObj(
                 it ->
-                    new AdminStatus.Setting(
-                        AdminSetting.Kind.STANDBY,
-                        "node" + it,
+                    new AdminView.Setting(
+                        OpenEnum.of(SettingKind.STANDBY),
+                        Optional.of("node" + it),
                         "root",
-                        NodeName.of("alice"),
+                        "alice",
                         0,
                         Optional.empty()))
             .toList();
-    AdminStatus admin =
-        new AdminStatus(
-            settings, List.of(), List.of(), List.of(), List.of(), false, List.of(), true);
+    AdminView admin =
+        new AdminView(settings, List.of(), List.of(), List.of(), List.of(), false, List.of(), true);
     return GroupSelection.findObstacleToDisablingAll(StatusFixture.with(admin)).isPresent();
   }
 }

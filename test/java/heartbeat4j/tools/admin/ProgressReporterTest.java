@@ -7,10 +7,12 @@ import heartbeat4j.daemon.control.ControlResult;
 import heartbeat4j.daemon.control.status.StatusEditor;
 import heartbeat4j.daemon.control.status.StatusFixture;
 import heartbeat4j.daemon.control.status.StatusJson;
-import heartbeat4j.protocol.model.AdminSetting;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.resource.GroupName;
-import heartbeat4j.protocol.model.status.AdminStatus;
+import heartbeat4j.protocol.model.status.AdminView;
+import heartbeat4j.protocol.model.status.GroupStatus;
+import heartbeat4j.protocol.model.status.OpenEnum;
+import heartbeat4j.protocol.model.status.SettingKind;
 import heartbeat4j.protocol.model.status.Status.GroupState;
 import heartbeat4j.protocol.model.status.StatusDocument;
 import heartbeat4j.protocol.model.status.StatusProblems;
@@ -38,22 +40,27 @@ class ProgressReporterTest {
 
   private static StatusDocument disabled(List<NodeName> unconfirmed, GroupState... onPeer) {
     var setting =
-        new AdminStatus.Setting(
-            AdminSetting.Kind.DISABLED,
-            GROUP.text(),
+        new AdminView.Setting(
+            OpenEnum.of(SettingKind.DISABLED),
+            Optional.of(GROUP.text()),
             "carol",
-            PEER,
+            PEER.text(),
             1_800_000_000L,
-            Optional.of(Duration.ofMinutes(150)));
+            Optional.of(Duration.ofMinutes(150).toMillis()));
     return StatusFixture.with(
-        new AdminStatus(
+        new AdminView(
             List.of(setting),
-            unconfirmed,
+            unconfirmed.stream().map(NodeName::text).toList(),
             List.of(),
             List.of(),
-            List.of(GROUP),
+            List.of(GROUP.text()),
             false,
-            Stream.of(onPeer).map(it -> new AdminStatus.Transition(GROUP, PEER, it)).toList(),
+            Stream.of(onPeer)
+                .map(
+                    it ->
+                        new AdminView.Transition(
+                            GROUP.text(), PEER.text(), OpenEnum.of(GroupStatus.of(it))))
+                .toList(),
             true));
   }
 

@@ -449,8 +449,8 @@ public final class Engine implements EventLoop.Driven {
     return node.isSteady();
   }
 
-  public List<GroupPlacement> groupPlacements(Moment now) {
-    return node.groupPlacements(now);
+  public List<GroupPlacement> groupPlacements() {
+    return node.groupPlacements();
   }
 
   /** See {@link Node#clusterSnapshot}. */

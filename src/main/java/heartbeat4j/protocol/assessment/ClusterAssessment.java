@@ -225,7 +225,7 @@ public final class ClusterAssessment {
           .ifPresentOrElse(it -> reports.put(peer.name(), it), () -> withoutReport.add(peer));
     }
     if (!withoutReport.isEmpty()) {
-      InferredReports inferred = new InferredReports(now, ownership, admin);
+      InferredReports inferred = new InferredReports(ownership, admin);
       withoutReport.forEach(peer -> reports.put(peer.name(), inferred.inferFor(peer, layout)));
     }
     return reports;

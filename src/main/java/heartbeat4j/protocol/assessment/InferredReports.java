@@ -1,13 +1,11 @@
 package heartbeat4j.protocol.assessment;
 
 import heartbeat4j.protocol.membership.Peer;
-import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.message.HealthPenalty;
 import heartbeat4j.protocol.model.message.ServiceReport;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupName;
-import heartbeat4j.protocol.model.status.AdminStatus;
 import heartbeat4j.protocol.model.status.GroupCondition;
 import heartbeat4j.protocol.model.status.Status.GroupState;
 import heartbeat4j.protocol.ownership.OwnershipView;
@@ -25,18 +23,18 @@ import java.util.TreeMap;
  */
 final class InferredReports {
   private final Map<GroupName, List<NodeName>> owners;
-  private final List<AdminStatus.Transition> transitions;
+  private final List<Administration.Transition> transitions;
   private final Restrictions restrictions;
 
-  InferredReports(Moment now, OwnershipView ownership, Administration admin) {
+  InferredReports(OwnershipView ownership, Administration admin) {
     this.owners = ownership.ownersByGroup();
-    this.transitions = admin.status(now).transitions();
+    this.transitions = admin.transitions();
     this.restrictions = admin.currentRestrictions();
   }
 
   ServiceReport inferFor(Peer peer, ReportLayout layout) {
     Map<GroupName, GroupState> states = new TreeMap<>();
-    for (AdminStatus.Transition transition : transitions) {
+    for (Administration.Transition transition : transitions) {
       if (transition.node().equals(peer.name())) {
         states.put(transition.group(), transition.state());
       }

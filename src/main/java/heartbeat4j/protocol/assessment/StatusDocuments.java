@@ -18,9 +18,7 @@ import heartbeat4j.protocol.model.status.StatusDocument.Address;
 import heartbeat4j.protocol.model.status.StatusDocument.Decision;
 import heartbeat4j.protocol.model.status.StatusDocument.GroupOwnershipView;
 import heartbeat4j.protocol.model.status.StatusDocument.GroupView;
-import heartbeat4j.protocol.model.status.StatusDocument.ResourceView;
 import heartbeat4j.protocol.observer.Observation;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -85,10 +83,10 @@ public final class StatusDocuments {
       BiFunction<Moment, GroupName, OptionalLong> ages) {
     List<GroupView> groups =
         status.groups().stream().map(it -> toView(it, ages.apply(now, it.name()), daemon)).toList();
-    List<HealthCheckStatus> checks = new ArrayList<>();
-    for (Status.CheckView it : status.checks()) {
-      checks.add(HealthCheckStatus.of(it, daemon.nextChecks().apply(it.check().name())));
-    }
+    List<HealthCheckStatus> checks =
+        status.checks().stream()
+            .map(it -> it.withNextMillis(daemon.nextChecks().apply(new CheckName(it.name()))))
+            .toList();
     return assess(
         new StatusDocument(
             daemon.version(),
@@ -115,7 +113,7 @@ public final class StatusDocuments {
             daemon.addresses(),
             checks,
             daemon.notified(),
-            AdminView.of(status.admin()),
+            status.admin(),
             daemon.dropped(),
             daemon.ignored(),
             daemon.keys(),
@@ -183,7 +181,7 @@ public final class StatusDocuments {
         group.reason(),
         group.ownership().map(StatusDocuments::toView),
         group.wanted(),
-        group.resources().stream().map(ResourceView::of).toList(),
+        group.resources(),
         ageMillis,
         daemon.addressInUse().test(group.name()),
         GroupSummary.UNKNOWN);

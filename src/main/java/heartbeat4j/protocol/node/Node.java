@@ -843,8 +843,8 @@ public final class Node implements ClusterView {
     return ownership.ownersByGroup().getOrDefault(group, List.of()).contains(policy.get().self());
   }
 
-  public List<GroupPlacement> groupPlacements(Moment now) {
-    return GroupPlacements.of(ownership.ownersByGroup(), condition.admin().status(now), peers());
+  public List<GroupPlacement> groupPlacements() {
+    return GroupPlacements.of(ownership.ownersByGroup(), condition.admin(), peers());
   }
 
   public Status status(Moment now) {

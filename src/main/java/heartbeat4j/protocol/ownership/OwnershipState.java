@@ -10,13 +10,14 @@ import heartbeat4j.protocol.model.message.OwnershipReport.Handover;
 import heartbeat4j.protocol.model.message.OwnershipReport.Stance;
 import heartbeat4j.protocol.model.policy.Policy;
 import heartbeat4j.protocol.model.resource.GroupName;
-import heartbeat4j.protocol.model.status.AdminStatus;
+import heartbeat4j.protocol.model.status.AdminView;
 import heartbeat4j.protocol.model.status.Status;
 import heartbeat4j.protocol.model.step.Wait;
 import heartbeat4j.protocol.ownership.ClusterSnapshot.Claim;
 import heartbeat4j.protocol.ownership.ClusterSnapshot.Member;
 import heartbeat4j.protocol.ownership.ClusterSnapshot.Presence;
 import heartbeat4j.protocol.resources.Checks;
+import heartbeat4j.protocol.resources.admin.Administration;
 import heartbeat4j.protocol.safety.voting.Candidacies;
 import heartbeat4j.protocol.safety.voting.Candidacy;
 import heartbeat4j.protocol.safety.voting.Electorate;
@@ -191,14 +192,14 @@ public final class OwnershipState {
   }
 
   private void addPendingWorkObstacles(Moment now, Set<String> obstacles) {
-    AdminStatus admin = context.condition().admin().status(now);
-    for (NodeName node : admin.ignoring()) {
+    AdminView admin = context.condition().admin().status(now);
+    for (String node : admin.ignoring()) {
       obstacles.add(node + " runs Heartbeat 3 or an earlier heartbeat4j release");
     }
-    for (NodeName node : admin.unconfirmed()) {
+    for (String node : admin.unconfirmed()) {
       obstacles.add(node + " has not confirmed the maintenance and standby settings");
     }
-    for (AdminStatus.Transition it : admin.transitions()) {
+    for (Administration.Transition it : context.condition().admin().transitions()) {
       if (it.state() != Status.GroupState.FAILED || owns(now, it.node(), it.group())) {
         String state = it.state().name().toLowerCase(Locale.ROOT);
         obstacles.add("group %s is in state %s on %s".formatted(it.group(), state, it.node()));

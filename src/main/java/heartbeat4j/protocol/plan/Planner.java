@@ -1,11 +1,11 @@
 package heartbeat4j.protocol.plan;
 
-import heartbeat4j.protocol.model.AdminSetting;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.message.HealthPenalty;
 import heartbeat4j.protocol.model.policy.Policy;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.status.SettingKind;
 import heartbeat4j.protocol.model.status.Status;
 import heartbeat4j.protocol.ownership.ClusterSnapshot;
 import heartbeat4j.protocol.ownership.ClusterSnapshot.Claim;
@@ -134,24 +134,26 @@ public final class Planner {
     status.stream()
         .flatMap(it -> it.groups().stream())
         .forEach(view -> view.wanted().ifPresent(it -> wanted.put(view.name(), it)));
-    List<GroupName> disabled = status.map(it -> it.admin().disabled()).orElse(List.of());
-    List<GroupName> unmanaged = status.map(it -> it.admin().unmanaged()).orElse(List.of());
+    List<String> disabled = status.map(it -> it.admin().disabled()).orElse(List.of());
+    List<String> unmanaged = status.map(it -> it.admin().unmanaged()).orElse(List.of());
     Function<GroupName, String> notRunningReasons = model.notRunningReasons();
     Map<GroupName, Outcome> outcomes = new LinkedHashMap<>();
     for (Group group : policyAfter.groups()) {
       GroupName name = group.name();
       Optional<NodeName> from = Optional.ofNullable(before.get(name));
       Optional<NodeName> to = Optional.ofNullable(after.get(name));
-      Effect effect = classifyEffect(from, to, disabled.contains(name));
+      Effect effect = classifyEffect(from, to, disabled.contains(name.text()));
       String reason =
-          to.isPresent() && unmanaged.contains(name) && !snapshot.policy().groups().contains(group)
+          to.isPresent()
+                  && unmanaged.contains(name.text())
+                  && !snapshot.policy().groups().contains(group)
               ? "in maintenance, so its new line takes effect only when that ends"
               : switch (effect) {
                 case NOWHERE -> notRunningReasons.apply(name);
                 case MOVES, STARTS -> placementReason(wanted.get(name), to.orElseThrow());
                 case STAYS, DISABLED, REMOVED -> "";
               };
-      if (to.isPresent() && !unmanaged.contains(name) && hasDisabledResource(status, name)) {
+      if (to.isPresent() && !unmanaged.contains(name.text()) && hasDisabledResource(status, name)) {
         reason += (reason.isEmpty() ? "" : "; ") + "it runs only up to its first disabled resource";
       }
       outcomes.put(name, new Outcome(name, effect, from, to, reason, Optional.empty()));
@@ -169,7 +171,9 @@ public final class Planner {
     return status.stream()
         .flatMap(it -> it.admin().settings().stream())
         .anyMatch(
-            it -> it.kind() == AdminSetting.Kind.DISABLED && it.target().equals(group.text()));
+            it ->
+                it.kind().is(SettingKind.DISABLED)
+                    && it.target().equals(Optional.of(group.text())));
   }
 
   private static Effect classifyEffect(

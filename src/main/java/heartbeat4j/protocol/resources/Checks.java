@@ -12,7 +12,7 @@ import heartbeat4j.protocol.model.policy.HealthRules;
 import heartbeat4j.protocol.model.policy.Policy;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.resource.Resource;
-import heartbeat4j.protocol.model.status.Status;
+import heartbeat4j.protocol.model.status.HealthCheckStatus;
 import heartbeat4j.protocol.model.step.Event;
 import heartbeat4j.protocol.model.step.Outbox;
 import heartbeat4j.protocol.model.step.StateChange;
@@ -377,12 +377,12 @@ public final class Checks {
     return resources.monitorFailure(group);
   }
 
-  public List<Status.CheckView> views(Moment now) {
+  public List<HealthCheckStatus> views(Moment now) {
     return states.values().stream().map(state -> view(now, state)).toList();
   }
 
-  private static Status.CheckView view(Moment now, CheckState state) {
-    return new Status.CheckView(
+  private static HealthCheckStatus view(Moment now, CheckState state) {
+    return HealthCheckStatus.of(
         state.check,
         state.passing,
         state.passing.map(_ -> now.since(state.since)),

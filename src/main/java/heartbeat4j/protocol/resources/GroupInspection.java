@@ -6,6 +6,7 @@ import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.model.status.GroupCondition;
 import heartbeat4j.protocol.model.status.Status;
 import heartbeat4j.protocol.model.status.Status.GroupState;
+import heartbeat4j.protocol.model.status.StatusDocument;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -37,9 +38,9 @@ record GroupInspection(
         group.resources().stream().map(this::resourceView).toList());
   }
 
-  private Status.ResourceView resourceView(Resource resource) {
+  private StatusDocument.ResourceView resourceView(Resource resource) {
     Optional<MonitoredService> service = monitors.serviceOf(resource);
-    return new Status.ResourceView(
+    return StatusDocument.ResourceView.of(
         resource.text(),
         service
             .flatMap(MonitoredService::applicationProblem)

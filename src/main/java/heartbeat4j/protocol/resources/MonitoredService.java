@@ -16,7 +16,7 @@ import heartbeat4j.protocol.model.resource.ResourceStatus;
 import heartbeat4j.protocol.model.resource.ScriptResult;
 import heartbeat4j.protocol.model.resource.StatusText;
 import heartbeat4j.protocol.model.resource.Verb;
-import heartbeat4j.protocol.model.status.Status;
+import heartbeat4j.protocol.model.status.HealthCheckStatus;
 import heartbeat4j.protocol.resources.GroupScripts.Work;
 import java.time.Duration;
 import java.util.List;
@@ -450,13 +450,13 @@ final class MonitoredService {
     return isUnhealthy() ? failedAt.plus(FAILURE_EXPIRY) : Moment.NEVER;
   }
 
-  Status.CheckView view(Moment now) {
+  HealthCheckStatus view(Moment now) {
     String text = resource.text();
     CheckName name = new CheckName(text.length() > NAME_MAX ? text.substring(0, NAME_MAX) : text);
     Check check =
         new Check(
             name, monitor.fall(), monitor.rise(), OptionalInt.empty(), List.of(monitor.group()));
-    return new Status.CheckView(
+    return HealthCheckStatus.of(
         check,
         checkedAt.filter(_ -> !(starting && healthy)).map(_ -> healthy),
         checkedAt.map(_ -> now.since(changedAt)),

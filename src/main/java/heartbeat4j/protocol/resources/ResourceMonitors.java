@@ -13,7 +13,7 @@ import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.model.resource.ResourceStatus;
 import heartbeat4j.protocol.model.resource.ScriptResult;
 import heartbeat4j.protocol.model.status.GroupCondition;
-import heartbeat4j.protocol.model.status.Status;
+import heartbeat4j.protocol.model.status.HealthCheckStatus;
 import heartbeat4j.protocol.model.step.Outbox;
 import heartbeat4j.protocol.model.step.StateChange;
 import heartbeat4j.protocol.resources.GroupScripts.Work;
@@ -337,7 +337,7 @@ final class ResourceMonitors {
     return counts;
   }
 
-  List<Status.CheckView> views(Moment now) {
+  List<HealthCheckStatus> views(Moment now) {
     return services.stream().map(service -> service.view(now)).toList();
   }
 }

@@ -15,6 +15,7 @@ import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.model.resource.ScriptResult;
 import heartbeat4j.protocol.model.resource.StatusText;
 import heartbeat4j.protocol.model.resource.Verb;
+import heartbeat4j.protocol.model.status.HealthCheckStatus;
 import heartbeat4j.protocol.model.status.Status;
 import heartbeat4j.protocol.model.status.Status.GroupState;
 import heartbeat4j.protocol.model.step.Action;
@@ -818,7 +819,7 @@ public final class ResourceTable implements LocalResources {
   }
 
   /** Each monitored resource, in the order of haresources. */
-  public List<Status.CheckView> monitorViews(Moment now) {
+  public List<HealthCheckStatus> monitorViews(Moment now) {
     return runners.values().stream()
         .flatMap(runner -> runner.monitors().views(now).stream())
         .toList();

@@ -9,7 +9,8 @@ import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.policy.Check;
 import heartbeat4j.protocol.model.policy.Failback;
 import heartbeat4j.protocol.model.resource.GroupName;
-import heartbeat4j.protocol.model.status.AdminStatus;
+import heartbeat4j.protocol.model.status.AdminView;
+import heartbeat4j.protocol.model.status.HealthCheckStatus;
 import heartbeat4j.protocol.model.status.HelperStatus;
 import heartbeat4j.protocol.model.status.NodeStatus;
 import heartbeat4j.protocol.model.status.NotifyStatus;
@@ -83,16 +84,16 @@ public final class StatusFixture {
   private static final Status.Fence FENCE =
       new Status.Fence(SECONDARY, "null", 3, "no answer", Optional.of(Duration.ofMillis(7300)), "");
 
-  private static final List<Status.CheckView> CHECKS =
+  private static final List<HealthCheckStatus> CHECKS =
       List.of(
-          new Status.CheckView(
+          HealthCheckStatus.of(
               new Check(new CheckName("web"), 3, 2, OptionalInt.empty(), List.of()),
               Optional.of(true),
               Optional.of(Duration.ofMinutes(5)),
               1,
               "exit code 1: refused",
               Optional.of(Duration.ofMillis(400))),
-          new Status.CheckView(
+          HealthCheckStatus.of(
               new Check(
                   new CheckName("eth1"),
                   1,
@@ -107,21 +108,16 @@ public final class StatusFixture {
 
   private static StatusDocument document(
       String peer, String link, Holdings mine, Holdings theirs, boolean settled) {
-    return document(peer, link, mine, theirs, settled, AdminStatus.NONE);
+    return document(peer, link, mine, theirs, settled, AdminView.NONE);
   }
 
   /** Both nodes are well and own their groups. */
-  public static StatusDocument with(AdminStatus admin) {
+  public static StatusDocument with(AdminView admin) {
     return document("active", "up", Holdings.LOCAL, Holdings.LOCAL, true, admin);
   }
 
   private static StatusDocument document(
-      String peer,
-      String link,
-      Holdings mine,
-      Holdings theirs,
-      boolean settled,
-      AdminStatus admin) {
+      String peer, String link, Holdings mine, Holdings theirs, boolean settled, AdminView admin) {
     Status status =
         new Status(
             PRIMARY,
@@ -204,7 +200,7 @@ public final class StatusFixture {
             runs && !preferred.equals(PRIMARY)
                 ? new Status.Wanted(PRIMARY, "secondary is dead")
                 : new Status.Wanted(preferred, "it is its own node, and alive")),
-        List.of(new Status.ResourceView(name, "status: OK", Optional.empty(), false)));
+        List.of(StatusDocument.ResourceView.of(name, "status: OK", Optional.empty(), false)));
   }
 
   private static StatusDocuments.DaemonState daemonState() {

@@ -242,8 +242,7 @@ final class StatusBinding implements TypeAdapterFactory {
       json.add(key, JsonNull.INSTANCE);
     } else if (key.equals(REMEDY) && json.has(NEXT_STEP)) {
       json.add(key, GSON.toJsonTree(new NextStep(json.get(NEXT_STEP).getAsString())));
-    } else if (SPARSE_KEYS.contains(key) || key.equals("notes")) {
-      // The load balancer always has notes, but a database of 4.4.0 lacks the key.
+    } else if (SPARSE_KEYS.contains(key)) {
       json.add(key, type == boolean.class ? new JsonPrimitive(false) : new JsonArray());
     } else {
       throw new JsonParseException("the key " + key + " is missing");

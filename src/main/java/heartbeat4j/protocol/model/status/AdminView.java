@@ -1,11 +1,18 @@
 package heartbeat4j.protocol.model.status;
 
-import heartbeat4j.protocol.model.AdminSetting;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** The {@link AdminStatus} of a status document. */
+/**
+ * The administrative settings in force and the progress of the groups, for operators.
+ *
+ * @param unconfirmed live peers that have not reported the same settings yet
+ * @param ignoring live peers whose version does not support them
+ * @param unmanaged groups in maintenance, including those that are being probed after it
+ * @param probing maintenance has ended for some of them, and a node has yet to report its probes
+ * @param transitionsComplete no node's report has omitted a group that is in transition or has
+ *     failed
+ */
 public record AdminView(
     List<Setting> settings,
     List<String> unconfirmed,
@@ -15,8 +22,9 @@ public record AdminView(
     boolean probing,
     List<Transition> transitions,
     boolean transitionsComplete) {
-  /** No settings; also used for an observer and for a daemon of an earlier release. */
-  public static final AdminView NONE = of(AdminStatus.NONE);
+  /** No settings, as for an observer. */
+  public static final AdminView NONE =
+      new AdminView(List.of(), List.of(), List.of(), List.of(), List.of(), false, List.of(), true);
 
   /**
    * A setting that is on.
@@ -43,39 +51,6 @@ public record AdminView(
     unmanaged = List.copyOf(unmanaged);
     disabled = List.copyOf(disabled);
     transitions = List.copyOf(transitions);
-  }
-
-  public static AdminView of(AdminStatus status) {
-    return new AdminView(
-        status.settings().stream().map(AdminView::of).toList(),
-        toStrings(status.unconfirmed()),
-        toStrings(status.ignoring()),
-        toStrings(status.unmanaged()),
-        toStrings(status.disabled()),
-        status.probing(),
-        status.transitions().stream().map(AdminView::of).toList(),
-        status.transitionsComplete());
-  }
-
-  private static Setting of(AdminStatus.Setting setting) {
-    return new Setting(
-        OpenEnum.of(SettingKind.of(setting.kind())),
-        Optional.of(setting.target()).filter(it -> !it.equals(AdminSetting.CLUSTER)),
-        setting.user(),
-        setting.node().text(),
-        setting.setAt(),
-        setting.left().map(Duration::toMillis));
-  }
-
-  private static Transition of(AdminStatus.Transition transition) {
-    return new Transition(
-        transition.group().text(),
-        transition.node().text(),
-        OpenEnum.of(GroupStatus.of(transition.state())));
-  }
-
-  private static List<String> toStrings(List<?> values) {
-    return values.stream().map(Object::toString).toList();
   }
 
   /** The setting by which an operator has put that node in standby. */

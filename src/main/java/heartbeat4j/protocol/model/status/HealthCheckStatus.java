@@ -46,21 +46,45 @@ public record HealthCheckStatus(
     groups = List.copyOf(groups);
   }
 
-  public static HealthCheckStatus of(Status.CheckView view, OptionalLong nextMillis) {
-    Check check = view.check();
+  /**
+   * Without the time of the next run, which only the daemon knows. A monitor has a derived check.
+   */
+  public static HealthCheckStatus of(
+      Check check,
+      Optional<Boolean> passing,
+      Optional<Duration> since,
+      int streak,
+      String lastResult,
+      Optional<Duration> resultAge) {
     return new HealthCheckStatus(
         check.name().text(),
-        view.good(),
-        toMillis(view.since()),
-        view.streak(),
+        passing,
+        toMillis(since),
+        streak,
         check.fall(),
         check.rise(),
         check.weight(),
         check.required(),
         check.groups().stream().map(GroupName::text).toList(),
-        view.detail(),
-        toMillis(view.resultAge()),
-        nextMillis);
+        lastResult,
+        toMillis(resultAge),
+        OptionalLong.empty());
+  }
+
+  public HealthCheckStatus withNextMillis(OptionalLong next) {
+    return new HealthCheckStatus(
+        name,
+        passing,
+        sinceMillis,
+        streak,
+        fall,
+        rise,
+        weight,
+        required,
+        groups,
+        lastResult,
+        resultAgeMillis,
+        next);
   }
 
   private static OptionalLong toMillis(Optional<Duration> duration) {

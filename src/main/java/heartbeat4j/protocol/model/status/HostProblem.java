@@ -6,7 +6,7 @@ import java.util.stream.Stream;
  * The most severe of the problems that only a node itself can detect, as its peers learn it.
  *
  * @param code the problem's code in the status of that node, such as watchdog_failed
- * @param subject its public name; empty if that is not known, as from a release before 4.4.0
+ * @param subject its public name; empty if that is not known
  */
 public record HostProblem(String code, boolean critical, String subject) {
   public static HostProblem warning(StatusProblem.Code code) {

@@ -8,7 +8,7 @@ public enum SettingKind {
   STANDBY,
   DISABLED;
 
-  static SettingKind of(AdminSetting.Kind kind) {
+  public static SettingKind of(AdminSetting.Kind kind) {
     return switch (kind) {
       case MAINTENANCE -> MAINTENANCE;
       case STANDBY -> STANDBY;

@@ -4,9 +4,7 @@ import heartbeat4j.protocol.model.Generation;
 import heartbeat4j.protocol.model.Holdings;
 import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeName;
-import heartbeat4j.protocol.model.policy.Check;
 import heartbeat4j.protocol.model.policy.Failback;
-import heartbeat4j.protocol.model.policy.Monitor;
 import heartbeat4j.protocol.model.resource.GroupName;
 import java.time.Duration;
 import java.util.List;
@@ -44,8 +42,8 @@ public record Status(
     List<Fence> fences,
     List<Overlap> overlaps,
     Condition condition,
-    List<CheckView> checks,
-    AdminStatus admin,
+    List<HealthCheckStatus> checks,
+    AdminView admin,
     List<Decision> decisions) {
   public Status {
     nodes = List.copyOf(nodes);
@@ -100,7 +98,7 @@ public record Status(
       String reason,
       Optional<Ownership> ownership,
       Optional<Wanted> wanted,
-      List<ResourceView> resources) {
+      List<StatusDocument.ResourceView> resources) {
     public GroupView {
       resources = List.copyOf(resources);
     }
@@ -135,16 +133,6 @@ public record Status(
 
   /** Whether this node has quorum, and the vote counts as text. */
   public record Quorate(boolean present, String detail) {}
-
-  /**
-   * One resource of a group.
-   *
-   * @param lastRun the last script run: the operation, the result and any error text
-   * @param monitor how it is checked while it runs; absent without a monitor
-   * @param stateUnknown its last status call or application check could not determine its state
-   */
-  public record ResourceView(
-      String text, String lastRun, Optional<Monitor.Method> monitor, boolean stateUnknown) {}
 
   /** The state of a group's resources on this node. */
   public enum GroupState {
@@ -246,25 +234,6 @@ public record Status(
       findings = List.copyOf(findings);
     }
   }
-
-  /**
-   * The state of a health check or monitor.
-   *
-   * @param check the check's definition; for a monitor it is derived, and named after the resource
-   * @param good absent before the first result
-   * @param since the time in that state
-   * @param streak consecutive results that contradict the state, which changes at {@code fall} or
-   *     {@code rise}
-   * @param detail the details of the last result; may be empty
-   * @param resultAge the age of the last result; absent before the first
-   */
-  public record CheckView(
-      Check check,
-      Optional<Boolean> good,
-      Optional<Duration> since,
-      int streak,
-      String detail,
-      Optional<Duration> resultAge) {}
 
   /**
    * What was decided, and why, as in the log.

@@ -38,7 +38,7 @@ import java.util.stream.Stream;
  * @param addresses the virtual IPs on this host
  * @param dropped counts of packets dropped since startup, by reason
  * @param ignored counts of members' messages ignored in this generation, by reason
- * @param keys absent from an observer and from a daemon before 4.2.0
+ * @param keys absent from an observer
  * @param observed present in the status of an observer
  * @param databases the replicated ones
  * @param problems critical ones first
@@ -249,9 +249,9 @@ public record StatusDocument(
    *
    * @param label from {@code group_name} in this node's ha.cf
    * @param ownership absent if a peer reports only local and foreign resource sets
-   * @param wanted absent while no node is eligible, and from an older daemon
+   * @param wanted absent while no node is eligible
    * @param ageMillis the time since this node saw its owners or its state change; absent from an
-   *     observer and from an older daemon
+   *     observer
    * @param addressInUse its last start was refused, because a peer that has never sent a heartbeat
    *     may be using its address
    * @param cluster where it runs
@@ -329,13 +329,13 @@ public record StatusDocument(
    */
   public record ResourceView(
       String text, String lastRun, Optional<String> monitor, boolean stateUnknown) {
-    /** The value of {@link #monitor} without a monitor; daemons before 4.3.0 send none. */
+    /** The value of {@link #monitor} without a monitor. */
     private static final String UNMONITORED = "none";
 
-    public static ResourceView of(Status.ResourceView view) {
-      String monitor = view.monitor().map(Monitor.Method::word).orElse(UNMONITORED);
-      return new ResourceView(
-          view.text(), view.lastRun(), Optional.of(monitor), view.stateUnknown());
+    public static ResourceView of(
+        String text, String lastRun, Optional<Monitor.Method> monitor, boolean stateUnknown) {
+      String word = monitor.map(Monitor.Method::word).orElse(UNMONITORED);
+      return new ResourceView(text, lastRun, Optional.of(word), stateUnknown);
     }
 
     /** How it is monitored; empty for an unmonitored resource that is not a service. */

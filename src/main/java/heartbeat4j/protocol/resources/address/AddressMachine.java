@@ -13,6 +13,7 @@ import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.model.resource.ScriptResult;
 import heartbeat4j.protocol.model.resource.Verb;
 import heartbeat4j.protocol.model.status.Status;
+import heartbeat4j.protocol.model.status.StatusDocument;
 import heartbeat4j.protocol.model.step.Action.RunScript;
 import heartbeat4j.protocol.model.step.Event;
 import heartbeat4j.protocol.resources.address.AddressEntry.State;
@@ -521,7 +522,7 @@ public final class AddressMachine {
         continue;
       }
       List<Vip> list = running && group.claimed() ? active : unchanged;
-      for (Status.ResourceView resource : group.resources()) {
+      for (StatusDocument.ResourceView resource : group.resources()) {
         context
             .parseVip(resource.text())
             .filter(vip -> unavailable.skipReason(vip).isEmpty())

@@ -16,7 +16,10 @@ import heartbeat4j.protocol.model.policy.CurrentPolicy;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.resource.Resource;
-import heartbeat4j.protocol.model.status.AdminStatus;
+import heartbeat4j.protocol.model.status.AdminView;
+import heartbeat4j.protocol.model.status.GroupStatus;
+import heartbeat4j.protocol.model.status.OpenEnum;
+import heartbeat4j.protocol.model.status.SettingKind;
 import heartbeat4j.protocol.model.status.Status.GroupState;
 import heartbeat4j.protocol.model.step.Action;
 import heartbeat4j.protocol.model.step.AdminState;
@@ -26,6 +29,7 @@ import heartbeat4j.protocol.resources.ResourceTable;
 import heartbeat4j.protocol.resources.admin.Maintenance.PeerReport;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -530,53 +534,79 @@ public final class Administration {
         .toList();
   }
 
-  public AdminStatus status(Moment now) {
-    List<AdminStatus.Transition> transitions = new ArrayList<>();
+  /** A group is not in its wanted state on that node. */
+  public record Transition(GroupName group, NodeName node, GroupState state) {}
+
+  /** Those of this node, and those that its live peers report. */
+  public List<Transition> transitions() {
+    List<Transition> transitions = new ArrayList<>();
     resources
         .groupsInTransition()
         .forEach(
-            (group, state) ->
-                transitions.add(new AdminStatus.Transition(group, policy.get().self(), state)));
-    boolean complete = true;
+            (group, state) -> transitions.add(new Transition(group, policy.get().self(), state)));
     for (Peer peer : peers) {
-      if (peer.isAlive() && !peer.isShuttingDown() && peer.adminReport().isPresent()) {
-        SortedMap<String, GroupState> reported = peer.adminReport().get().transitions();
-        complete &=
-            reported.size() < AdminReport.TRANSITIONS_MAX
-                || reported.containsValue(GroupState.STOPPED);
-        reported.forEach(
-            (id, state) -> peerTransition(id, peer, state).ifPresent(transitions::add));
-      }
+      reportedTransitions(peer)
+          .forEach(
+              (id, state) ->
+                  scopes
+                      .targets()
+                      .findGroup(id)
+                      .ifPresent(
+                          it -> transitions.add(new Transition(it.name(), peer.name(), state))));
     }
-    return new AdminStatus(
+    return transitions;
+  }
+
+  private static Map<String, GroupState> reportedTransitions(Peer peer) {
+    return peer.isAlive() && !peer.isShuttingDown() && peer.adminReport().isPresent()
+        ? peer.adminReport().get().transitions()
+        : Collections.emptySortedMap();
+  }
+
+  public Set<GroupName> disabledGroups() {
+    return new TreeSet<>(restrictions.disabled());
+  }
+
+  public AdminView status(Moment now) {
+    boolean complete =
+        peers.stream()
+            .map(Administration::reportedTransitions)
+            .allMatch(
+                it ->
+                    it.size() < AdminReport.TRANSITIONS_MAX
+                        || it.containsValue(GroupState.STOPPED));
+    return new AdminView(
         activeSettingViews(now),
-        peersWithOtherSettings(),
-        unsupportedPeers(),
-        List.copyOf(restrictions.unmanaged()),
-        List.copyOf(restrictions.disabled()),
+        peersWithOtherSettings().stream().map(NodeName::text).toList(),
+        unsupportedPeers().stream().map(NodeName::text).toList(),
+        restrictions.unmanaged().stream().map(GroupName::text).toList(),
+        restrictions.disabled().stream().map(GroupName::text).toList(),
         !awaitedNodes.isEmpty(),
-        transitions,
+        transitions().stream()
+            .map(
+                it ->
+                    new AdminView.Transition(
+                        it.group.text(), it.node.text(), OpenEnum.of(GroupStatus.of(it.state))))
+            .toList(),
         complete);
   }
 
-  private Optional<AdminStatus.Transition> peerTransition(String id, Peer peer, GroupState state) {
-    return scopes
-        .targets()
-        .findGroup(id)
-        .map(it -> new AdminStatus.Transition(it.name(), peer.name(), state));
-  }
-
   /** A setting whose resources are now in several lines is listed for each of them. */
-  private List<AdminStatus.Setting> activeSettingViews(Moment now) {
-    Map<List<String>, AdminStatus.Setting> views = new LinkedHashMap<>();
+  private List<AdminView.Setting> activeSettingViews(Moment now) {
+    Map<List<String>, AdminView.Setting> views = new LinkedHashMap<>();
     for (AdminSetting it : store.activeSettings(now)) {
       List<String> names =
           scopes.independentLines(it).stream().map(line -> line.name().text()).toList();
       for (String name : names.isEmpty() ? List.of(targetName(it.key())) : names) {
         views.putIfAbsent(
             List.of(it.key().kind().word(), name),
-            new AdminStatus.Setting(
-                it.key().kind(), name, it.user(), it.node(), it.setAt(), it.left()));
+            new AdminView.Setting(
+                OpenEnum.of(SettingKind.of(it.key().kind())),
+                Optional.of(name).filter(target -> !target.equals(AdminSetting.CLUSTER)),
+                it.user(),
+                it.node().text(),
+                it.setAt(),
+                it.left().map(Duration::toMillis)));
       }
     }
     return List.copyOf(views.values());
