@@ -656,8 +656,9 @@
       <id>lint</id>
       <properties>
         <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
-        <!-- These checks contradict the house style; the programs in src/build have no package. -->
-        <error-prone.options>-Xep:AnnotateFormatMethod:OFF -Xep:CanIgnoreReturnValueSuggester:OFF -Xep:CanonicalDuration:OFF -Xep:DefaultPackage:OFF -Xep:EnumOrdinal:OFF -Xep:NotJavadoc:OFF -Xep:StringSplitter:OFF -Xep:VoidUsed:OFF</error-prone.options>
+        <!-- These checks contradict the house style, which names long format strings and lets a test
+             continue where another one ends. The programs in src/build have no package. -->
+        <error-prone.options>-Xep:AnnotateFormatMethod:OFF -Xep:CanIgnoreReturnValueSuggester:OFF -Xep:CanonicalDuration:OFF -Xep:DefaultPackage:OFF -Xep:EnumOrdinal:OFF -Xep:InlineFormatString:OFF -Xep:JUnitMethodInvoked:OFF -Xep:NotJavadoc:OFF -Xep:StringSplitter:OFF -Xep:VoidUsed:OFF</error-prone.options>
       </properties>
       <!-- The libraries of the programs in src/build. -->
       <dependencies>

@@ -52,6 +52,7 @@ final class MarkdownPage extends AbstractVisitor {
   }
 
   @Override
+  @SuppressWarnings("ReferenceEquality") // The same object is meant.
   public void visit(Paragraph paragraph) {
     if (paragraph.getParent() instanceof ListItem item && item.getFirstChild() == paragraph) {
       page.line(inline(paragraph));

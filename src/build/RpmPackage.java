@@ -179,7 +179,7 @@ final class RpmPackage {
     } else if (path.startsWith("/usr/share/doc/") || path.startsWith("/usr/share/man/")) {
       return EnumSet.of(FileFlags.DOC);
     }
-    return Set.of();
+    return EnumSet.noneOf(FileFlags.class);
   }
 
   private FileInformationProvider<Object> attributes(int mode, Set<FileFlags> flags) {

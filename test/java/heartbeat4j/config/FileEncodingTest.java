@@ -28,7 +28,7 @@ class FileEncodingTest {
   private static final String BOM = "\ufeff";
 
   /** Combinations of byte order mark, line ending and character set that editors produce. */
-  private enum TextFileFormat {
+  enum TextFileFormat {
     PLAIN("", "\n", StandardCharsets.UTF_8),
     WITH_MARK(BOM, "\n", StandardCharsets.UTF_8),
     UTF_16("", "\n", StandardCharsets.UTF_16LE),

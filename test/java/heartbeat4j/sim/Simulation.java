@@ -329,7 +329,7 @@ public final class Simulation {
     if (random.nextInt(3) == 0) {
       groups.add(World.group("alice", "floatip::a"));
     }
-    return groups;
+    return List.copyOf(groups);
   }
 
   /** Enough groups for heartbeats to use the compact ownership report. */

@@ -99,7 +99,7 @@ class CommandsPageTest {
       String name =
           Stream.of(option.names())
               .filter(it -> it.startsWith("--"))
-              .min(Comparator.comparing(String::length))
+              .min(Comparator.comparingInt(String::length))
               .orElseThrow();
       text = option.arity().max() == 0 ? name : name + " " + text;
     }

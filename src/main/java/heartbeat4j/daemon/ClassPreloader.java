@@ -131,7 +131,7 @@ final class ClassPreloader {
   private static void loadClass(String entry) {
     String name = entry.substring(0, entry.length() - SUFFIX.length()).replace('/', '.');
     try {
-      Class<?> unused = Class.forName(name, false, ClassPreloader.class.getClassLoader());
+      var _ = Class.forName(name, false, ClassPreloader.class.getClassLoader());
     } catch (ClassNotFoundException | LinkageError e) {
       // The class needs an optional dependency that is absent, so the daemon cannot use it.
       return;

@@ -60,6 +60,7 @@ final class ControlDispatcher implements ControlHandler {
   }
 
   @Override
+  @SuppressWarnings("IfChainToSwitch") // A switch would need a default case.
   public void handle(ControlRequest request, SocketChannel client, Consumer<ControlAnswer> reply) {
     if (request instanceof ControlRequest.History query) {
       reply.accept(components.historyService().answerQuery(query, SocketUser.isPrivileged(client)));

@@ -65,7 +65,7 @@ public final class Signals {
     MethodHandle signal =
         NativeCalls.bind("signal", FunctionDescriptor.of(ADDRESS, JAVA_INT, ADDRESS));
     try {
-      MemorySegment unused = (MemorySegment) signal.invokeExact(number, noOpHandler);
+      var _ = (MemorySegment) signal.invokeExact(number, noOpHandler);
     } catch (Throwable e) {
       throw NativeCalls.unexpectedFailure(e);
     }
@@ -82,6 +82,7 @@ public final class Signals {
   }
 
   /** Replaces the signal's previous handler. */
+  @SuppressWarnings("ReferenceEquality") // The same object is meant.
   public static Outcome installHandler(Name name, Runnable callback) {
     try {
       // Reflection avoids javac's warning about sun.misc.Signal, which cannot be suppressed.

@@ -430,6 +430,7 @@ public class ServerHealthTrackerTest {
   }
 
   @Test
+  @SuppressWarnings("ReferenceEquality") // The same object is meant.
   void checksOfDeadServersDoNotStarveOtherChecks() {
     CheckResult none = new CheckResult(false, "no answer", Duration.ofSeconds(5));
     CheckSchedule schedule = new CheckSchedule();

@@ -161,6 +161,7 @@ final class RulesCluster implements Surroundings {
   }
 
   @Override
+  @SuppressWarnings("ReferenceEquality") // The same object is meant.
   public void trace(Object who, String what) {
     if (transcript != World.NO_TRANSCRIPT) {
       transcript.accept(Time.text(scheduler.now()) + " " + who + ": " + what);
@@ -261,6 +262,7 @@ final class RulesCluster implements Surroundings {
     }
   }
 
+  @SuppressWarnings("ReferenceEquality") // The same object is meant.
   private final class Daemon implements DaemonHost {
     private final Host host;
     private final long clockOffset = random.nextLong(1000 * SECOND);

@@ -603,6 +603,7 @@ public final class World {
 
   // ---- transcript and trace hash ----
 
+  @SuppressWarnings("ReferenceEquality") // The same object is meant.
   public void trace(Object who, String what) {
     for (int i = 0; i < what.length(); i++) {
       hash(what.charAt(i));

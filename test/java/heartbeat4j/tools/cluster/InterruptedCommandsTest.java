@@ -37,7 +37,7 @@ class InterruptedCommandsTest {
       this.after = after;
     }
 
-    protected void run(Coordinator coordinator) {
+    void run(Coordinator coordinator) {
       switch (this) {
         case INIT -> InProcessCluster.init("alice", "bob").accept(coordinator);
         case APPLY -> new ConfigDistribution(coordinator).run();

@@ -105,6 +105,7 @@ public final class DataPlaneWorker implements AutoCloseable {
   }
 
   /** Of several calls while the data plane is busy, only the latest is applied. */
+  @SuppressWarnings("ReferenceEquality") // The same object is meant.
   public void requestApply(
       Map<String, DirectorFile> next, List<TrafficDistribution> distributions) {
     if (desired
@@ -122,6 +123,7 @@ public final class DataPlaneWorker implements AutoCloseable {
     }
   }
 
+  @SuppressWarnings("ReferenceEquality") // The same object is meant.
   private List<TrafficDistribution> configureLatestFiles() {
     Desired latest = desired.orElseThrow();
     if (latest.files() != files) {

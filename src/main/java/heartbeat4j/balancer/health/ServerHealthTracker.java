@@ -168,7 +168,7 @@ public final class ServerHealthTracker {
           new ServiceEvent(serviceServer.service(), ServiceEvent.Kind.SERVER, after.down(), text));
     }
     events.addAll(updateQuorums(events.stream().map(ServiceEvent::service).distinct().toList()));
-    return events;
+    return List.copyOf(events);
   }
 
   /** The state reported by the server's agent. */

@@ -132,6 +132,7 @@ public final class ReceivePattern {
    *
    * @param from the bytes before it are context only
    */
+  @SuppressWarnings("JdkObsolete") // A reply is matched while it still arrives.
   public boolean containsMatch(byte[] bytes, int from, int length) {
     for (Reading reading : readings) {
       if (!needsSeparateSearch(reading, bytes, length)) {
@@ -161,6 +162,7 @@ public final class ReceivePattern {
    *
    * @param yieldCpu is run at intervals during a long search
    */
+  @SuppressWarnings("JdkObsolete") // A reply is matched while it still arrives.
   public Start findInBlock(byte[] bytes, int from, int length, Runnable yieldCpu) {
     Start start = Start.NO;
     for (Reading reading : readings) {

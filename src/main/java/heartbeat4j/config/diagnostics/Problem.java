@@ -17,8 +17,8 @@ public record Problem(
     implements Comparable<Problem> {
   private static final Comparator<Problem> ORDER =
       Comparator.comparing(Problem::file)
-          .thenComparing(Problem::line)
-          .thenComparing(Problem::column)
+          .thenComparingInt(Problem::line)
+          .thenComparingInt(Problem::column)
           .thenComparing(Problem::severity)
           .thenComparing(Problem::text);
 

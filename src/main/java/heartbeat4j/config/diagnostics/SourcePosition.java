@@ -9,8 +9,8 @@ public record SourcePosition(String file, int line, int column)
     implements Comparable<SourcePosition> {
   private static final Comparator<SourcePosition> ORDER =
       Comparator.comparing(SourcePosition::file)
-          .thenComparing(SourcePosition::line)
-          .thenComparing(SourcePosition::column);
+          .thenComparingInt(SourcePosition::line)
+          .thenComparingInt(SourcePosition::column);
 
   public SourcePosition {
     check(line >= 1 && column >= 1, "%s:%d:%d", file, line, column);

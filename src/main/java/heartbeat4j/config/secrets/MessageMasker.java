@@ -164,7 +164,7 @@ public final class MessageMasker implements Problems.Mask {
         scan(format, start + line, start.length(), secrets);
       }
     }
-    return secrets;
+    return List.copyOf(secrets);
   }
 
   private static int keywordEnd(String line) {

@@ -109,7 +109,7 @@ public final class DirectorFiles {
     if (!used.containsKey(defaultFile) && Files.isRegularFile(defaultFile)) {
       verdicts.add(validate(defaultFile, cluster, false, !installed, false));
     }
-    return verdicts;
+    return List.copyOf(verdicts);
   }
 
   public static boolean isLoadBalancer(Resource resource) {

@@ -163,7 +163,7 @@ public final class SignedMessageCodec {
     if (redundant && segments.size() > 1 && segments.size() <= REPEATED_SEGMENTS_MAX) {
       all.addAll(segments);
     }
-    return all;
+    return List.copyOf(all);
   }
 
   /** As in Heartbeat, a ping payload is always a netstring with both signatures. */

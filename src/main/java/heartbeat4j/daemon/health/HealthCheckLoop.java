@@ -63,7 +63,7 @@ final class HealthCheckLoop {
         names.get().forEach(name -> listener.onResult(name, result));
         long remainingNanos = Math.max(0, interval.toNanos() - (System.nanoTime() - runStartNanos));
         nextRunNanos.set(System.nanoTime() - start + remainingNanos);
-        boolean unused = trigger.tryAcquire(remainingNanos, TimeUnit.NANOSECONDS);
+        var _ = trigger.tryAcquire(remainingNanos, TimeUnit.NANOSECONDS);
         trigger.drainPermits();
       }
     } catch (InterruptedException _) {

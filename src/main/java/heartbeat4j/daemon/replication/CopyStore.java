@@ -104,7 +104,7 @@ final class CopyStore {
 
   private void retryRead() {
     try {
-      Optional<StoredCopy> unused = file.read(this::logError);
+      var _ = file.read(this::logError);
       readableAgain = true;
     } catch (IOException | RuntimeException _) {
       host.post(this::scheduleRetry);

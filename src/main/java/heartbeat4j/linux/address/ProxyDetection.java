@@ -15,6 +15,7 @@ import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -98,7 +99,7 @@ final class ProxyDetection {
           proxied.add(reply.getKey());
         }
       }
-      return proxied;
+      return Collections.unmodifiableSet(proxied);
     } catch (IOException _) {
       // Without evidence to the contrary a reply is the owner's.
       return Set.of();

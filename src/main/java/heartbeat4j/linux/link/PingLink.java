@@ -140,6 +140,7 @@ public final class PingLink {
     return Optional.empty();
   }
 
+  @SuppressWarnings("ReferenceEquality") // The same object is meant.
   private void runSendLoop() {
     try {
       for (byte[] packet = queue.take(); packet != END; packet = queue.take()) {

@@ -54,7 +54,7 @@ final class OrphanScriptReaper {
   /** Returns the groups that survive. */
   private static List<Long> terminateGroups(List<Long> groups, Duration grace) {
     for (long group : groups) {
-      boolean unused = Libc.signalProcessGroup(group, Libc.SIGTERM);
+      var _ = Libc.signalProcessGroup(group, Libc.SIGTERM);
     }
     try {
       return ProcessGroup.killAndListSurvivors(ProcessGroup.survivorsAfterWaiting(groups, grace));
@@ -81,6 +81,6 @@ final class OrphanScriptReaper {
       // The directory does not exist yet, so nothing was running.
       return List.of();
     }
-    return files;
+    return List.copyOf(files);
   }
 }

@@ -40,7 +40,7 @@ final class ProcessGroup {
       leader.destroyForcibly();
     }
     if (!awaitExit(leader, grace)) {
-      boolean unused = Libc.signalProcessGroup(group, Libc.SIGKILL);
+      var _ = Libc.signalProcessGroup(group, Libc.SIGKILL);
     }
     return awaitExit(leader, AFTER_KILL_MAX);
   }
@@ -88,7 +88,7 @@ final class ProcessGroup {
   /** Sends SIGKILL and waits; returns the groups that survive. */
   static List<Long> killAndListSurvivors(List<Long> groups) throws InterruptedException {
     for (long group : groups) {
-      boolean unused = Libc.signalProcessGroup(group, Libc.SIGKILL);
+      var _ = Libc.signalProcessGroup(group, Libc.SIGKILL);
     }
     return survivorsAfterWaiting(groups, AFTER_KILL_MAX);
   }

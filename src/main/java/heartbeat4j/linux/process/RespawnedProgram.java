@@ -84,7 +84,7 @@ final class RespawnedProgram {
   void start() throws InterruptedException {
     CountDownLatch firstAttempt = new CountDownLatch(1);
     Threads.start("respawn " + line.markedCommand(), () -> supervise(firstAttempt));
-    boolean unused = firstAttempt.await(START_MAX.toSeconds(), TimeUnit.SECONDS);
+    var _ = firstAttempt.await(START_MAX.toSeconds(), TimeUnit.SECONDS);
   }
 
   private void supervise(CountDownLatch firstAttempt) {

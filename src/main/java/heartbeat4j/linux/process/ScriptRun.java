@@ -142,7 +142,7 @@ final class ScriptRun {
       return awaitResult(shell, shortage, stillRunning);
     } catch (RuntimeException e) {
       // Without a result, its group would wait forever. As after a timeout, nothing is known.
-      boolean unused = killProcessGroup(shell);
+      var _ = killProcessGroup(shell);
       return new ScriptResult(KILLED_EXIT_CODE, /* timedOut= */ true, "", "killed: " + e);
     } finally {
       releaseOutputFiles();

@@ -561,7 +561,7 @@ public final class VotingOwnership implements OwnershipProtocol {
         .map(other -> "Groups of %s are not acquired".formatted(other.name()))
         .flatMap(subject -> tiebreak.pendingTakeoverWait(now, subject))
         .ifPresent(waits::add);
-    return waits;
+    return List.copyOf(waits);
   }
 
   private void joinIfReady(boolean communicationUp) {

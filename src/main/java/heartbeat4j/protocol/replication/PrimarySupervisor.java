@@ -238,7 +238,7 @@ final class PrimarySupervisor {
             Comparator.comparing((NodeName it) -> !context.peers().isReporting(it))
                 .thenComparing(it -> !isReady(it))
                 .thenComparing(it -> !context.peers().isCommonReplica(it))
-                .thenComparing(order::indexOf));
+                .thenComparingInt(order::indexOf));
   }
 
   private boolean isPermitted(ReplicationRecord record, NodeName node) {

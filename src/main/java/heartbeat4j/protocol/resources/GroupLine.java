@@ -325,13 +325,13 @@ final class GroupLine {
     before.stream().filter(it -> !contains(wanted, it)).forEach(next::add);
     if (next.equals(before)) {
       updateChangedFlag();
-      return added;
+      return List.copyOf(added);
     }
     setMembers(next, current.order());
     if (!next.stream().filter(before::contains).toList().equals(before)) {
       markHeld();
     }
-    return added;
+    return List.copyOf(added);
   }
 
   private void setMembers(List<Resource> members, List<NodeName> order) {

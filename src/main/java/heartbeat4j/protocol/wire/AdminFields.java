@@ -101,7 +101,7 @@ final class AdminFields {
           .flatMap(it -> resources.map(it::withResources))
           .ifPresent(settings::add);
     }
-    return settings;
+    return List.copyOf(settings);
   }
 
   private static SettingHistory readHistory(FieldMap map) {

@@ -225,7 +225,7 @@ final class ServiceFields {
 
   private static SortedSet<Integer> parseBits(String text) {
     if (text.length() % 2 != 0 || !BITS.matcher(text).matches()) {
-      return Collections.emptySortedSet();
+      return new TreeSet<>();
     }
     return new TreeSet<>(BitSet.valueOf(HexFormat.of().parseHex(text)).stream().boxed().toList());
   }

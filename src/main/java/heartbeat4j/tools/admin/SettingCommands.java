@@ -45,7 +45,7 @@ public final class SettingCommands {
         " 6:set on this node, but a live node has not confirmed it",
         "12:the daemon did not respond within 5 s"
       })
-  private abstract static class Base implements Callable<Integer> {
+  abstract static class Base implements Callable<Integer> {
     @Mixin private WaitOptions waiting;
 
     @Spec CommandSpec spec;

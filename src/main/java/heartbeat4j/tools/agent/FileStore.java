@@ -77,7 +77,7 @@ public final class FileStore {
     Path current = directory;
     try {
       for (String name :
-          files.keySet().stream().sorted(Comparator.comparing(LAST::indexOf)).toList()) {
+          files.keySet().stream().sorted(Comparator.comparingInt(LAST::indexOf)).toList()) {
         NodeFile file = files.get(name);
         current = ByteText.resolve(directory, name);
         if (file.exists() && !isResourceScript(name) && Files.isSymbolicLink(current)) {

@@ -208,7 +208,7 @@ public final class Convergence {
       stable = report.isEmpty() ? stable + 1 : 0;
       idle += busy ? 0 : 1;
       if (stable == 0 && (idle > IDLE_POLLS_MAX || polls > POLLS_MAX)) {
-        return report;
+        return List.copyOf(report);
       }
     }
     return List.of();

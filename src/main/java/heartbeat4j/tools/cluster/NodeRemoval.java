@@ -287,7 +287,7 @@ public record NodeRemoval(Coordinator coordinator, String name, boolean force) {
         }
       }
     }
-    return risks;
+    return List.copyOf(risks);
   }
 
   private boolean canRunGroups(ClusterNode departing) {

@@ -266,7 +266,7 @@ record OfflineMembers(
     List<List<String>> old = linesOf(subject, before);
     List<List<String>> changed = linesOf(subject, after);
     if (old.equals(changed)) {
-      return Set.of();
+      return new TreeSet<>();
     }
     boolean reordered = old.containsAll(changed) && changed.containsAll(old);
     return Stream.concat(old.stream(), changed.stream())

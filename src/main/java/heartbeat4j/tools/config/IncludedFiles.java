@@ -112,7 +112,7 @@ public final class IncludedFiles implements IncludeResolver {
     } catch (IOException | DirectoryIteratorException _) {
       return List.of(); // As in glob(3), nothing matches below a file that cannot be listed.
     }
-    return found;
+    return List.copyOf(found);
   }
 
   private Source readSource(Path file) {

@@ -265,9 +265,9 @@ final class ImportedGroups {
       }
     }
     known.sort(
-        Comparator.comparing(Candidate::priority)
+        Comparator.comparingInt(Candidate::priority)
             .thenComparing(Candidate::master)
-            .thenComparing(Candidate::total)
+            .thenComparingInt(Candidate::total)
             .reversed());
     List<String> order = new ArrayList<>(known.stream().map(Candidate::node).toList());
     nodes.stream().filter(node -> !order.contains(node)).forEach(order::add);

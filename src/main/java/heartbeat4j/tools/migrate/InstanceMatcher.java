@@ -70,7 +70,7 @@ final class InstanceMatcher {
             .map(byKey::get)
             .filter(Objects::nonNull)
             .flatMap(candidates -> firstUnmatched(candidates, host).stream())
-            .min(Comparator.comparing(other -> other.identity))
+            .min(Comparator.comparingInt(other -> other.identity))
             .ifPresent(other -> recordMatch(host, instance, other, remarks));
       }
     }

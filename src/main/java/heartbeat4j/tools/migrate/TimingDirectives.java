@@ -26,7 +26,7 @@ record TimingDirectives(long advertMillis, long keepaliveMillis, long deadMillis
     TimingDirectives fastest =
         all.stream()
             .map(TimingDirectives::of)
-            .min(Comparator.comparing(TimingDirectives::deadMillis))
+            .min(Comparator.comparingLong(TimingDirectives::deadMillis))
             .orElseThrow();
     for (VrrpInstance instance : all) {
       if (instance.advertPlace.isPresent()

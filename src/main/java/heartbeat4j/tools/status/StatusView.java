@@ -211,6 +211,7 @@ public record StatusView(StatusDocument document, boolean coloured) {
             });
   }
 
+  @SuppressWarnings("ReferenceEquality") // The same object is meant.
   void addTable(List<List<Cell>> rows, StringJoiner lines) {
     int columns = rows.getFirst().size();
     int[] widths = new int[columns];

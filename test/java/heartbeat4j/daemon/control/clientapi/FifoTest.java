@@ -44,10 +44,11 @@ class FifoTest {
   }
 
   private void open() {
-    switch (Fifo.open(path(), messages::add, warnings::add)) {
-      case OpenResult.Ready<Fifo>(Fifo ready) -> fifo = ready;
-      case OpenResult.Failed<Fifo>(String reason) -> throw new AssertionError(reason);
-    }
+    fifo =
+        switch (Fifo.open(path(), messages::add, warnings::add)) {
+          case OpenResult.Ready<Fifo>(Fifo ready) -> ready;
+          case OpenResult.Failed<Fifo>(String reason) -> throw new AssertionError(reason);
+        };
   }
 
   /** Writes as ha_clustermsg of Heartbeat's shell functions does. */

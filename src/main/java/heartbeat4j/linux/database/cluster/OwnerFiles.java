@@ -139,7 +139,7 @@ public record OwnerFiles(FileUser user, Places rootPlaces) {
         }
       }
       entries.sort(Comparator.naturalOrder());
-      return entries;
+      return List.copyOf(entries);
     } catch (NoSuchFileException _) {
       return List.of();
     } catch (DirectoryIteratorException e) {

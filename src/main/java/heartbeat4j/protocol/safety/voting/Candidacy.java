@@ -34,10 +34,7 @@ public final class Candidacy {
   private final PlacementAdvisor placement;
   private final ClaimListener listener;
 
-  /**
-   * For each peer that has restarted, the oldest {@link PeerOwnershipState#incarnation} whose votes
-   * still count.
-   */
+  /** For each peer that has restarted, the oldest incarnation whose votes still count. */
   private final Map<NodeName, Long> minIncarnations = new TreeMap<>();
 
   /** The first heartbeat that carried the present request; earlier votes do not count. */

@@ -80,7 +80,7 @@ final class CheckReader {
     Optional<Statement> best =
         checks.stream()
             .filter(check -> kindOf(check).isPresent())
-            .min(Comparator.comparing(check -> KINDS.indexOf(kindOf(check).get())));
+            .min(Comparator.comparingInt(check -> KINDS.indexOf(kindOf(check).get())));
     for (Statement check : checks) {
       if (kindOf(check).isPresent() && check != best.get()) {
         remarks.reportOmitted(

@@ -101,6 +101,6 @@ public record VirtualServer(
       }
       all.add(all.getLast().next());
     }
-    return all;
+    return List.copyOf(all);
   }
 }

@@ -70,7 +70,7 @@ public final class Includes {
     Optional<List<Source>> copies =
         Stream.concat(Stream.of(DEFAULT_DIRECTORY), mainFiles.stream().map(Includes::directoryOf))
             .filter(directory -> !directory.isEmpty() && pattern.startsWith(directory))
-            .max(Comparator.comparing(String::length))
+            .max(Comparator.comparingInt(String::length))
             .map(directory -> pattern.substring(directory.length()))
             .map(rest -> ownFiles(mainFile, resolver.findMatching(rest, mainFile)))
             .filter(sources -> !sources.isEmpty());
