@@ -476,25 +476,6 @@
               </arguments>
             </configuration>
           </execution>
-          <!-- Shortens the daemon's start and its first takeover; the class has the reason. -->
-          <execution>
-            <id>static-linking</id>
-            <phase>process-classes</phase>
-            <goals>
-              <goal>exec</goal>
-            </goals>
-            <configuration>
-              <includeProjectDependencies>true</includeProjectDependencies>
-              <includePluginDependencies>false</includePluginDependencies>
-              <arguments>
-                <argument>-XX:TieredStopAtLevel=1</argument>
-                <argument>-classpath</argument>
-                <classpath />
-                <argument>${project.basedir}/src/build/StaticLinking.java</argument>
-                <argument>${project.build.outputDirectory}</argument>
-              </arguments>
-            </configuration>
-          </execution>
           <!-- Pages for man(1) and completion for the shells, from the texts of the commands and of the manual. -->
           <execution>
             <id>pages</id>

@@ -100,13 +100,12 @@ final class ArchitectureRules {
   }
 
   /**
-   * A hashCode method, or its body from StaticLinking, may delegate to another one; other code may
-   * read only the hash code of a String, which is specified and which every switch over strings
-   * uses.
+   * A hashCode method may delegate to another one; other code may read only the hash code of a
+   * String, which is specified and which every switch over strings uses.
    */
   private static ArchRule noHashOrder() {
     DescribedPredicate<JavaAccess<?>> outsideHashCode =
-        describe("outside hashCode", it -> !it.getOrigin().getName().matches("hashCode(\\$\\d+)?"));
+        describe("outside hashCode", it -> !it.getOrigin().getName().equals("hashCode"));
     return forbid(
         belongToAnyOf(HashMap.class, HashSet.class, IdentityHashMap.class, WeakHashMap.class),
         named("hashCode")
