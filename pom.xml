@@ -70,7 +70,7 @@
     <subethasmtp.version>7.2.2</subethasmtp.version>
     <deb.arch>${os.arch}</deb.arch>
     <deb.compression>xz</deb.compression>
-    <google-java-format.version>1.37.0</google-java-format.version>
+    <google-java-format.version>2.0.0</google-java-format.version>
     <!-- For runs of a few minutes: with less inlining, the optimising compiler is done much sooner. -->
     <!-- The simulator's objects die young, which suits the serial collector with a large young generation. -->
     <!-- Native calls are made by heartbeat4j.linux only; sun.nio.ch gives the socket's descriptor to SO_BINDTODEVICE. -->

@@ -144,9 +144,8 @@ public final class Pages {
       Map<String, String> codes = spec.usageMessage().exitCodeList();
       if (!codes.isEmpty()) {
         page.section("EXIT STATUS");
-        codes.forEach(
-            (code, meaning) ->
-                page.tagged(ManPage.bold(code.strip()), List.of(ManPage.escape(meaning))));
+        codes.forEach((code, meaning) ->
+            page.tagged(ManPage.bold(code.strip()), List.of(ManPage.escape(meaning))));
       }
       page.section("FILES");
       page.tagged(
@@ -324,10 +323,10 @@ public final class Pages {
     Files.writeString(
         zsh.resolve("_" + name),
         """
-                #compdef %1$s
-                source "${${(%%):-%%x}:A:h}/../../bash-completion/completions/%1$s"
-                _bash_complete -o default -F _complete_%1$s
-                """
+        #compdef %1$s
+        source "${${(%%):-%%x}:A:h}/../../bash-completion/completions/%1$s"
+        _bash_complete -o default -F _complete_%1$s
+        """
             .formatted(name));
   }
 }

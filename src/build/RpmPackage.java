@@ -111,11 +111,10 @@ final class RpmPackage {
       writer.addDependencies();
       writer.addScriptlets();
       writer.addFiles(tree);
-      rpm.setHeaderCustomizer(
-          header -> {
-            writer.addTimeAndChangelog(header);
-            addRemovalOrder(header);
-          });
+      rpm.setHeaderCustomizer(header -> {
+        writer.addTimeAndChangelog(header);
+        addRemovalOrder(header);
+      });
       rpm.build();
     }
   }

@@ -30,11 +30,11 @@ public final class RuntimeCheck {
     if (!problems.isEmpty()) {
       System.err.printf(
           """
-                    The packages may need only glibc %s, but the runtime from %s needs more:
-                    %sInstall a JDK 25 that is built for older systems, such as Eclipse Temurin, and
-                    set JAVA_HOME to it. To use a Debian package only on this host, build it with
-                    -Pdeb -DskipRuntimeCheck.
-                    """,
+          The packages may need only glibc %s, but the runtime from %s needs more:
+          %sInstall a JDK 25 that is built for older systems, such as Eclipse Temurin, and
+          set JAVA_HOME to it. To use a Debian package only on this host, build it with
+          -Pdeb -DskipRuntimeCheck.
+          """,
           glibcMax, System.getProperty("java.home"), String.join("\n", problems).indent(2));
       System.exit(1);
     }

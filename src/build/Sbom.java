@@ -63,14 +63,14 @@ final class Sbom {
             .formatted(URLEncoder.encode(version, UTF_8), info.machine());
     String component =
         """
-                {
-                  'type': 'platform', 'bom-ref': '%1$s', 'name': 'OpenJDK', 'version': '%2$s',
-                  'description': 'The bundled Java runtime, in /usr/lib/heartbeat4j/runtime.',
-                  'scope': 'required',
-                  'licenses': [{'expression': 'GPL-2.0-only WITH Classpath-exception-2.0'}],
-                  'cpe': 'cpe:2.3:a:oracle:openjdk:%3$s:*:*:*:*:*:*:*', 'purl': '%1$s'
-                }
-                """;
+        {
+          'type': 'platform', 'bom-ref': '%1$s', 'name': 'OpenJDK', 'version': '%2$s',
+          'description': 'The bundled Java runtime, in /usr/lib/heartbeat4j/runtime.',
+          'scope': 'required',
+          'licenses': [{'expression': 'GPL-2.0-only WITH Classpath-exception-2.0'}],
+          'cpe': 'cpe:2.3:a:oracle:openjdk:%3$s:*:*:*:*:*:*:*', 'purl': '%1$s'
+        }
+        """;
     JsonObject runtime =
         json(component, purl, version, jdk.getProperty("JAVA_VERSION")).getAsJsonObject();
     runtime.addProperty("publisher", jdk.getProperty("IMPLEMENTOR"));

@@ -296,11 +296,10 @@ class ArchitectureTest {
     Set<String> users =
         product.that(resideInAPackage("heartbeat4j.linux.database..")).stream()
             .flatMap(type -> type.getCodeUnitAccessesFromSelf().stream())
-            .filter(
-                call ->
-                    (fileApis.contains(call.getTargetOwner().getSimpleName())
-                            && !call.getName().matches(metadata))
-                        || call.getTarget().getFullName().contains("FileChannel.open"))
+            .filter(call ->
+                (fileApis.contains(call.getTargetOwner().getSimpleName())
+                        && !call.getName().matches(metadata))
+                    || call.getTarget().getFullName().contains("FileChannel.open"))
             .map(call -> call.getOriginOwner().getSimpleName() + "." + call.getOrigin().getName())
             .filter(name -> !name.startsWith("OwnerFiles."))
             .collect(Collectors.toSet());

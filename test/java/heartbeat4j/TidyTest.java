@@ -116,11 +116,10 @@ class TidyTest {
   void everyPackageOfTheProductIsDescribed() {
     Set<String> undescribed = packages(Source::main);
     undescribed.removeAll(
-        packages(
-            it ->
-                it.main()
-                    && it.file().endsWith("package-info.java")
-                    && it.lines().getFirst().startsWith("/**")));
+        packages(it ->
+            it.main()
+                && it.file().endsWith("package-info.java")
+                && it.lines().getFirst().startsWith("/**")));
 
     assertEquals(Set.of(), undescribed);
   }
@@ -179,29 +178,27 @@ class TidyTest {
   @Test
   void productDoesNotSearchItsOwnMessagesForPhrases() {
     Set<String> phraseConstants = new TreeSet<>();
-    scanProduct(
-        (owner, node) -> {
-          if (node instanceof VariableTree field
-              && field.getModifiers().getFlags().contains(Modifier.STATIC)
-              && isPhrase(field.getInitializer())) {
-            phraseConstants.add(owner + "." + field.getName());
-          }
-        });
+    scanProduct((owner, node) -> {
+      if (node instanceof VariableTree field
+          && field.getModifiers().getFlags().contains(Modifier.STATIC)
+          && isPhrase(field.getInitializer())) {
+        phraseConstants.add(owner + "." + field.getName());
+      }
+    });
     Set<String> searching = new TreeSet<>();
-    scanProduct(
-        (owner, node) -> {
-          if (node instanceof MethodInvocationTree call
-              && call.getMethodSelect() instanceof MemberSelectTree method
-              && SEARCH_METHOD.matcher(method.getIdentifier()).matches()
-              && !call.getArguments().isEmpty()) {
-            Tree sought = call.getArguments().getFirst();
-            if (isPhrase(sought)
-                || phraseConstants.contains(sought.toString())
-                || phraseConstants.contains(owner + "." + sought)) {
-              searching.add(owner);
-            }
-          }
-        });
+    scanProduct((owner, node) -> {
+      if (node instanceof MethodInvocationTree call
+          && call.getMethodSelect() instanceof MemberSelectTree method
+          && SEARCH_METHOD.matcher(method.getIdentifier()).matches()
+          && !call.getArguments().isEmpty()) {
+        Tree sought = call.getArguments().getFirst();
+        if (isPhrase(sought)
+            || phraseConstants.contains(sought.toString())
+            || phraseConstants.contains(owner + "." + sought)) {
+          searching.add(owner);
+        }
+      }
+    });
 
     assertEquals(new TreeSet<>(List.of(PHRASE_READERS.split(" "))), searching);
   }
@@ -256,12 +253,11 @@ class TidyTest {
         }
       }
       methodLines(source)
-          .forEach(
-              (name, lines) -> {
-                if (lines > METHOD_LINES_MAX) {
-                  wrong.add(source.file() + ": " + name + " has " + lines + " lines");
-                }
-              });
+          .forEach((name, lines) -> {
+            if (lines > METHOD_LINES_MAX) {
+              wrong.add(source.file() + ": " + name + " has " + lines + " lines");
+            }
+          });
     }
     assertEquals(List.of(), wrong);
   }

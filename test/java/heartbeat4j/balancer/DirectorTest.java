@@ -36,11 +36,11 @@ class DirectorTest {
 
   private static final String SERVICE =
       """
-            virtual = 198.51.100.100:80
-                real = 192.0.2.11:80 masq 5
-                real = 192.0.2.12:80 masq 5
-                checktype = on
-            """;
+      virtual = 198.51.100.100:80
+          real = 192.0.2.11:80 masq 5
+          real = 192.0.2.12:80 masq 5
+          checktype = on
+      """;
 
   /** This is shorter than the load balancer's timeout for the kernel. */
   private static final int ANSWER_SECONDS_MAX = 20;

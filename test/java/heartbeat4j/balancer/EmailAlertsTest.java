@@ -42,15 +42,15 @@ class EmailAlertsTest {
 
   private static final String SERVICES =
       """
-            emailalert = "ops@example.org, Admin <admin@example.org>"
-            emailalertfreq = 60
-            emailalertfrom = "Balancer" <lb@example.org>
-            emailalertstatus = running
-            smtp = localhost
-            virtual = 192.0.2.100:80
-                real = 198.51.100.11:80 masq
-                real = 198.51.100.12:80 masq
-            """;
+      emailalert = "ops@example.org, Admin <admin@example.org>"
+      emailalertfreq = 60
+      emailalertfrom = "Balancer" <lb@example.org>
+      emailalertstatus = running
+      smtp = localhost
+      virtual = 192.0.2.100:80
+          real = 198.51.100.11:80 masq
+          real = 198.51.100.12:80 masq
+      """;
 
   /** A message as the SMTP server received it. */
   private record Mail(String from, String to, String text) {}

@@ -80,10 +80,10 @@ class ReportedFaultsTest {
 
   private static final String SERVICE =
       """
-            virtual = 192.0.2.100:80
-                real = 198.51.100.11:80 masq 5
-                fallback = 198.51.100.99:80 masq
-            """;
+      virtual = 192.0.2.100:80
+          real = 198.51.100.11:80 masq 5
+          fallback = 198.51.100.99:80 masq
+      """;
 
   private final DirectorFile file = ServerHealthTrackerTest.file(SERVICE);
   private final ServerCheck check = file.services().getFirst().servers().getFirst().healthCheck();
@@ -213,10 +213,10 @@ class ReportedFaultsTest {
     try {
       String text =
           """
-                    virtual6 = [2001:db8::100]:80
-                        real6 = [::1]:%d masq
-                        receive = "fine"
-                    """
+          virtual6 = [2001:db8::100]:80
+              real6 = [::1]:%d masq
+              receive = "fine"
+          """
               .formatted(server.getAddress().getPort());
 
       CheckResult answer = probe(ServerHealthTrackerTest.file(text));

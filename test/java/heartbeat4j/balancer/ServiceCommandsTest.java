@@ -26,12 +26,12 @@ class ServiceCommandsTest {
       new ServerHealthTracker(
           ServerHealthTrackerTest.file(
               """
-                            virtual = 192.0.2.100:80
-                                real = 198.51.100.11:80 masq
-                                fallbackcommand = "/bin/sorry now"
-                                quorum_down = "/bin/down"
-                                omega = yes
-                            """));
+              virtual = 192.0.2.100:80
+                  real = 198.51.100.11:80 masq
+                  fallbackcommand = "/bin/sorry now"
+                  quorum_down = "/bin/down"
+                  omega = yes
+              """));
   private final ServerCheck check =
       tracker.file().services().getFirst().servers().getFirst().healthCheck();
 

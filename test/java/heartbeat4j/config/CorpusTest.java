@@ -37,11 +37,10 @@ class CorpusTest {
     Map<String, Boolean> verdicts = new TreeMap<>();
     Corpus.cases().forEach(c -> verdicts.put(c.name(), c.accepted()));
 
-    DIFFERENCES.forEach(
-        (name, ours) -> {
-          assertTrue(verdicts.containsKey(name), name + " is no case");
-          assertEquals(!verdicts.get(name), ours, name + " does not differ");
-        });
+    DIFFERENCES.forEach((name, ours) -> {
+      assertTrue(verdicts.containsKey(name), name + " is no case");
+      assertEquals(!verdicts.get(name), ours, name + " does not differ");
+    });
     assertTrue(verdicts.size() >= 280, "cases are missing: " + verdicts.size());
   }
 

@@ -32,10 +32,8 @@ class GroupsMoveTest {
     assertEquals(
         1,
         Explanation.of(configuration).stream()
-            .filter(
-                it ->
-                    it.startsWith(
-                        "groups_move " + (moves == GroupMoves.ALONE ? "alone" : "together")))
+            .filter(it ->
+                it.startsWith("groups_move " + (moves == GroupMoves.ALONE ? "alone" : "together")))
             .count());
   }
 

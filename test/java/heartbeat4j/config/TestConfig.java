@@ -14,13 +14,13 @@ public final class TestConfig {
   public static final String SECRET = "correct-horse-battery-staple";
   public static final String HA_CF =
       """
-            logfile /var/log/ha-log
-            keepalive 2
-            deadtime 30
-            bcast eth0
-            auto_failback on
-            node primary secondary
-            """;
+      logfile /var/log/ha-log
+      keepalive 2
+      deadtime 30
+      bcast eth0
+      auto_failback on
+      node primary secondary
+      """;
   public static final String AUTHKEYS = "auth 1\n1 sha1 " + SECRET + "\n";
   static final String HARESOURCES = "primary 198.51.100.50 httpd\n";
 

@@ -31,11 +31,10 @@ class StatusRequestsTest {
   void requestThatArrivesWhileTheStatusIsBuiltGetsANewerOne() {
     assertTrue(requests.add(answers::add));
 
-    requests.answerAll(
-        () -> {
-          assertTrue(requests.add(answers::add));
-          return OLDER;
-        });
+    requests.answerAll(() -> {
+      assertTrue(requests.add(answers::add));
+      return OLDER;
+    });
     requests.answerAll(() -> NEWER);
 
     assertEquals(List.of(OLDER, NEWER), answers);

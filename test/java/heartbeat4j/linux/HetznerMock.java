@@ -118,9 +118,9 @@ final class HetznerMock implements AutoCloseable {
     return json(
         200,
         """
-                {"floating_ips": [%s], "meta": {"pagination":
-                  {"page": %s, "per_page": %s, "next_page": %s, "total_entries": %s}}}
-                """
+        {"floating_ips": [%s], "meta": {"pagination":
+          {"page": %s, "per_page": %s, "next_page": %s, "total_entries": %s}}}
+        """
             .formatted(entries, page, size, page * size < total ? page + 1 : null, total));
   }
 
@@ -136,11 +136,11 @@ final class HetznerMock implements AutoCloseable {
     String other = index == 0 ? "2001:db8:0:10::/64" : "203.0.113." + (100 + index);
     String ip = tested ? address : other;
     return """
-        {"description": "a \\"server\\": 1 } ] \\\\", "home_location": {"id": 1, "name": "fsn1"},
-         "dns_ptr": [{"ip": "203.0.113.10", "dns_ptr": "example.com"}], "blocked": false,
-         "labels": {"server": "1", "ip": "203.0.113.10"}, "protection": {"delete": false},
-         "id": %s, "ip": "%s", "type": "%s", "server": %s}
-        """
+    {"description": "a \\"server\\": 1 } ] \\\\", "home_location": {"id": 1, "name": "fsn1"},
+     "dns_ptr": [{"ip": "203.0.113.10", "dns_ptr": "example.com"}], "blocked": false,
+     "labels": {"server": "1", "ip": "203.0.113.10"}, "protection": {"delete": false},
+     "id": %s, "ip": "%s", "type": "%s", "server": %s}
+    """
         .formatted(
             tested ? 42 : 100 + index,
             ip,
@@ -177,9 +177,9 @@ final class HetznerMock implements AutoCloseable {
     return json(
         code,
         """
-                {"action": {"resources": [{"id": 42, "type": "floating_ip"}],
-                  "id": 13, "status": "%s", "error": %s}}
-                """
+        {"action": {"resources": [{"id": 42, "type": "floating_ip"}],
+          "id": 13, "status": "%s", "error": %s}}
+        """
             .formatted(status, error));
   }
 

@@ -31,11 +31,10 @@ public final class NetworkNamespace {
   /** Sockets and threads that the code creates stay in that namespace. */
   public static <T> T callIn(long process, Callable<T> code) throws Exception {
     FutureTask<T> task =
-        new FutureTask<>(
-            () -> {
-              enter(process);
-              return code.call();
-            });
+        new FutureTask<>(() -> {
+          enter(process);
+          return code.call();
+        });
     // Use a new thread, not a pooled one, because it never leaves the namespace.
     Thread.ofPlatform().name("in the network of " + process).daemon().start(task);
     try {

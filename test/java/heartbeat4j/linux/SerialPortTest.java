@@ -14,16 +14,16 @@ class SerialPortTest {
    */
   private static final String TERMINAL =
       """
-            use Fcntl;
-            my ($unlock, $number) = (pack("i", 0), pack("i", 0));
-            my $rate = pack("I3 x52", 0, 0, 0x100f);
-            sysopen(my $master, "/dev/ptmx", O_RDWR | O_NOCTTY) or die $!;
-            ioctl($master, 0x40045431, $unlock) && ioctl($master, 0x80045430, $number) or die $!;
-            $ARGV[0] ne "true" or ioctl($master, 0x5457, $rate) or die $!;
-            $| = 1;
-            print "/dev/pts/", unpack("i", $number), "\\n";
-            <STDIN>;
-            """;
+      use Fcntl;
+      my ($unlock, $number) = (pack("i", 0), pack("i", 0));
+      my $rate = pack("I3 x52", 0, 0, 0x100f);
+      sysopen(my $master, "/dev/ptmx", O_RDWR | O_NOCTTY) or die $!;
+      ioctl($master, 0x40045431, $unlock) && ioctl($master, 0x80045430, $number) or die $!;
+      $ARGV[0] ne "true" or ioctl($master, 0x5457, $rate) or die $!;
+      $| = 1;
+      print "/dev/pts/", unpack("i", $number), "\\n";
+      <STDIN>;
+      """;
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})

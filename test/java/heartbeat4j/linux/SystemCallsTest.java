@@ -95,11 +95,10 @@ class SystemCallsTest {
 
   private static String niceValueOfNewThreadAfter(Runnable change) throws Exception {
     FutureTask<String> stat =
-        new FutureTask<>(
-            () -> {
-              change.run();
-              return Files.readString(Path.of("/proc/thread-self/stat"));
-            });
+        new FutureTask<>(() -> {
+          change.run();
+          return Files.readString(Path.of("/proc/thread-self/stat"));
+        });
     Thread.ofPlatform().start(stat);
     return stat.get().replaceAll(".*\\) ", "").split(" ")[16];
   }
@@ -156,12 +155,12 @@ class SystemCallsTest {
                 "python3",
                 "-c",
                 """
-                                import socket, sys
-                                s = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
-                                s.bind(sys.argv[1])
-                                print('bound', flush=True)
-                                print(s.recv(99).decode())
-                                """,
+                import socket, sys
+                s = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
+                s.bind(sys.argv[1])
+                print('bound', flush=True)
+                print(s.recv(99).decode())
+                """,
                 socket.toString())
             .start();
     try (BufferedReader lines =

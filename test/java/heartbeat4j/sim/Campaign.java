@@ -84,10 +84,9 @@ public final class Campaign {
 
   private void printSummary(long began) {
     System.out.println(summary((System.nanoTime() - began) / (double) Time.SECOND));
-    coverage.forEach(
-        (each, share) ->
-            System.out.printf(
-                "simulator: row %s, seeds by cluster size %s: %s%n", each, sizes.get(each), share));
+    coverage.forEach((each, share) ->
+        System.out.printf(
+            "simulator: row %s, seeds by cluster size %s: %s%n", each, sizes.get(each), share));
   }
 
   /** The coverage of each row that was run. */

@@ -124,10 +124,9 @@ public record RunSpec(
     return values.stream()
         .filter(it -> terms.contains(term.apply(it)))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "%s needs one of %s".formatted(terms, values.stream().map(term).toList())));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "%s needs one of %s".formatted(terms, values.stream().map(term).toList())));
   }
 
   /** Splits a list at its commas, and rejects unknown terms. */

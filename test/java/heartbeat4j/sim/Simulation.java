@@ -718,10 +718,9 @@ public final class Simulation {
     world
         .verifier()
         .unmetCondition(present)
-        .ifPresent(
-            text -> {
-              throw new Violation("did not stay settled: " + text);
-            });
+        .ifPresent(text -> {
+          throw new Violation("did not stay settled: " + text);
+        });
   }
 
   /**

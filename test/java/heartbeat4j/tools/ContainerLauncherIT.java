@@ -14,21 +14,21 @@ class ContainerLauncherIT extends LauncherLayout {
   /** Like a JVM, Perl reaps only the processes that it has started. */
   private static final String DAEMON =
       """
-            exec perl -e '
-                $SIG{ALRM} = sub { die "timed out" };
-                alarm 50;
-                sub pause { select undef, undef, undef, 0.02 }
-                chomp($orphan = `sleep 600 >/dev/null & echo \\$!`);
-                kill "KILL", $orphan;
-                pause while -e "/proc/$orphan";
-                for $signal (qw(HUP INT USR1 USR2 TERM)) {
-                    $SIG{$signal} = sub { $received{$_[0]} = 1 };
-                    kill $signal, 1;
-                    pause until $received{$signal};
-                    print "$signal ";
-                }
-                exit 70'
-            """;
+      exec perl -e '
+          $SIG{ALRM} = sub { die "timed out" };
+          alarm 50;
+          sub pause { select undef, undef, undef, 0.02 }
+          chomp($orphan = `sleep 600 >/dev/null & echo \\$!`);
+          kill "KILL", $orphan;
+          pause while -e "/proc/$orphan";
+          for $signal (qw(HUP INT USR1 USR2 TERM)) {
+              $SIG{$signal} = sub { $received{$_[0]} = 1 };
+              kill $signal, 1;
+              pause until $received{$signal};
+              print "$signal ";
+          }
+          exit 70'
+      """;
 
   @Test
   void orphansAreReapedAndSignalsAndTheExitCodeArePassedOn() throws Exception {

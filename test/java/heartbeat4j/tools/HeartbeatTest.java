@@ -33,10 +33,10 @@ class HeartbeatTest {
   private static final String USAGE =
       """
 
-            Usage: heartbeat [-dDkMrRsvWlVf] [-C Current-resource-state]
-            \t-C only valid with -R
-            \t-r is mutually exclusive with -R
-            """;
+      Usage: heartbeat [-dDkMrRsvWlVf] [-C Current-resource-state]
+      \t-C only valid with -R
+      \t-r is mutually exclusive with -R
+      """;
 
   @TempDir private Path directory;
   private RuntimePaths paths;

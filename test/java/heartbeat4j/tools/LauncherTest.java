@@ -222,10 +222,10 @@ class LauncherTest extends LauncherLayout {
     Files.writeString(
         files.resolve("large.cf"),
         """
-                virtual = 192.0.2.100:80
-                \treal=10.0.0.1->10.0.39.15:80 masq
-                    real = 10.0.0.1:81 masq 5
-                """);
+        virtual = 192.0.2.100:80
+        \treal=10.0.0.1->10.0.39.15:80 masq
+            real = 10.0.0.1:81 masq 5
+        """);
     assertTrue(run("heartbeat", "-f").javaArguments().contains("-Xmx88m"));
   }
 

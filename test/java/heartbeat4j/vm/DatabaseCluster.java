@@ -33,13 +33,13 @@ final class DatabaseCluster {
   /** Converts the existing cluster, because ha init cannot reach the {@link Witness} with ssh. */
   private static final String SELF_FENCING_SETUP =
       """
-            sed -Ei '/^(fence_agent|wait_for_all|ucast eth1)/d' /etc/ha.d/ha.cf
-            cat >>/etc/ha.d/ha.cf <<'END'
-            witness carol
-            ucast eth0 198.51.100.1
-            %s
-            END
-            """;
+      sed -Ei '/^(fence_agent|wait_for_all|ucast eth1)/d' /etc/ha.d/ha.cf
+      cat >>/etc/ha.d/ha.cf <<'END'
+      witness carol
+      ucast eth0 198.51.100.1
+      %s
+      END
+      """;
 
   private DatabaseCluster() {}
 
@@ -57,10 +57,10 @@ final class DatabaseCluster {
     run(
         owner(),
         """
-                cd /
-                runuser -u postgres -- psql -c "CREATE USER writer PASSWORD 'writer'" \\
-                    -c 'CREATE DATABASE ledger OWNER writer'
-                """);
+        cd /
+        runuser -u postgres -- psql -c "CREATE USER writer PASSWORD 'writer'" \\
+            -c 'CREATE DATABASE ledger OWNER writer'
+        """);
     awaitRedundancy();
   }
 

@@ -48,11 +48,11 @@ class DatabaseIT {
   /** PostgreSQL keeps running on the disk after this stop. A reboot removes the drop-in. */
   private static final String BREAK_STOP_COMMAND =
       """
-            mkdir -p /run/systemd/system/postgresql@15-main.service.d
-            printf '%s\\n' '[Service]' ExecStop= ExecStop=/bin/false KillMode=none \\
-                >/run/systemd/system/postgresql@15-main.service.d/broken-stop.conf
-            systemctl daemon-reload
-            """;
+      mkdir -p /run/systemd/system/postgresql@15-main.service.d
+      printf '%s\\n' '[Service]' ExecStop= ExecStop=/bin/false KillMode=none \\
+          >/run/systemd/system/postgresql@15-main.service.d/broken-stop.conf
+      systemctl daemon-reload
+      """;
 
   private static final List<String> REPORT = new ArrayList<>();
   private static RowWriter writer;

@@ -31,29 +31,29 @@ final class DirectorCluster {
 
   private static final String SETUP =
       """
-            dpkg -i heartbeat4j_*.deb
-            systemctl disable --now postgresql postgresql@15-main
-            ip route add 192.0.2.0/24 via 198.51.100.1
-            case $(hostname) in alice) n=5 ;; bob) n=6 ;; esac
-            ip address add 2001:db8::$n/64 dev eth0 nodad
-            systemd-run -q python3 ~/traffic.py serve $(hostname) ~
-            cd /etc/ha.d
-            printf '%s\\n' 'node alice bob' 'ucast eth1 203.0.113.5' 'ucast eth1 203.0.113.6' \\
-                'keepalive 1' 'deadtime 30' 'initdead 240' 'auto_failback off' \\
-                'realtime off' 'logfacility local0' >ha.cf
-            echo alice 198.51.100.100/24/eth0 198.51.100.101/24/eth0 203.0.113.100/25/eth1 \\
-                IPv6addr::2001:db8:0:0:0:0:0:101/64/eth0 director::ldirectord.cf >haresources
-            (umask 077; printf 'auth 1\\n1 sha1 6b1f0c9d27e84a53b0d1c7f2a9e35846\\n' >authkeys)
-            """;
+      dpkg -i heartbeat4j_*.deb
+      systemctl disable --now postgresql postgresql@15-main
+      ip route add 192.0.2.0/24 via 198.51.100.1
+      case $(hostname) in alice) n=5 ;; bob) n=6 ;; esac
+      ip address add 2001:db8::$n/64 dev eth0 nodad
+      systemd-run -q python3 ~/traffic.py serve $(hostname) ~
+      cd /etc/ha.d
+      printf '%s\\n' 'node alice bob' 'ucast eth1 203.0.113.5' 'ucast eth1 203.0.113.6' \\
+          'keepalive 1' 'deadtime 30' 'initdead 240' 'auto_failback off' \\
+          'realtime off' 'logfacility local0' >ha.cf
+      echo alice 198.51.100.100/24/eth0 198.51.100.101/24/eth0 203.0.113.100/25/eth1 \\
+          IPv6addr::2001:db8:0:0:0:0:0:101/64/eth0 director::ldirectord.cf >haresources
+      (umask 077; printf 'auth 1\\n1 sha1 6b1f0c9d27e84a53b0d1c7f2a9e35846\\n' >authkeys)
+      """;
 
   private static final String DIRECT_SERVER =
       """
-            sysctl -qw net.ipv4.conf.all.arp_ignore=1 net.ipv4.conf.all.arp_announce=2
-            ip address add 198.51.100.101/32 dev lo
-            ip address add 2001:db8::101/128 dev lo
-            ip rule add from 198.51.100.101 table 7
-            ip route add default via 198.51.100.1 table 7
-            """;
+      sysctl -qw net.ipv4.conf.all.arp_ignore=1 net.ipv4.conf.all.arp_announce=2
+      ip address add 198.51.100.101/32 dev lo
+      ip address add 2001:db8::101/128 dev lo
+      ip rule add from 198.51.100.101 table 7
+      ip route add default via 198.51.100.1 table 7
+      """;
 
   private DirectorCluster() {}
 
@@ -75,10 +75,10 @@ final class DirectorCluster {
     awaitServers(servers);
     String move =
         """
-                ha director | grep 'active here' && exit
-                ha clear 198.51.100.100
-                ha move --wait 198.51.100.100 alice
-                """;
+        ha director | grep 'active here' && exit
+        ha clear 198.51.100.100
+        ha move --wait 198.51.100.100 alice
+        """;
     await("alice has the group", () -> succeeds(ALICE, move));
     awaitActive(ALICE);
   }

@@ -11,28 +11,28 @@ import java.util.List;
 final class GuestPackage {
   private static final String BUILD_CACHES =
       """
-            root=$(mktemp -d)
-            trap 'rm -r "$root"' EXIT
-            dpkg-deb -x '%s' "$root"
-            env -u JAVA_HOME "$root/usr/lib/heartbeat4j/lib/make-archives"
-            (cd "$root/usr/lib/heartbeat4j/lib" && tar -c ./*.aot*) >'%s'
-            """;
+      root=$(mktemp -d)
+      trap 'rm -r "$root"' EXIT
+      dpkg-deb -x '%s' "$root"
+      env -u JAVA_HOME "$root/usr/lib/heartbeat4j/lib/make-archives"
+      (cd "$root/usr/lib/heartbeat4j/lib" && tar -c ./*.aot*) >'%s'
+      """;
 
   private static final String INSTALL_CACHES = "tar -xf ~root/aot.tar -C /usr/lib/heartbeat4j/lib";
 
   /** The package calls make-archives through nice(1). */
   private static final String SKIP_TRAINING =
       """
-            [ -e /usr/bin/nice.real ] || mv /usr/bin/nice /usr/bin/nice.real
-            cat >/usr/bin/nice <<'END'
-            #!/bin/sh
-            case $* in *make-archives*) ;; *) exec nice.real "$@" ;; esac
-            [ ! -e ~root/aot.tar ] || %s
-            exit 1
-            END
-            chmod 755 /usr/bin/nice
-            sync
-            """;
+      [ -e /usr/bin/nice.real ] || mv /usr/bin/nice /usr/bin/nice.real
+      cat >/usr/bin/nice <<'END'
+      #!/bin/sh
+      case $* in *make-archives*) ;; *) exec nice.real "$@" ;; esac
+      [ ! -e ~root/aot.tar ] || %s
+      exit 1
+      END
+      chmod 755 /usr/bin/nice
+      sync
+      """;
 
   private GuestPackage() {}
 

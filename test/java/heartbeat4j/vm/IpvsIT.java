@@ -55,9 +55,9 @@ class IpvsIT {
   /** Another program's service, with a real server and port that the file uses too. */
   private static final String FOREIGN =
       """
-            -A -t 198.51.100.100:7009 -s rr
-            -a -t 198.51.100.100:7009 -r 203.0.113.7:7000 -m -w 1
-            """;
+      -A -t 198.51.100.100:7009 -s rr
+      -a -t 198.51.100.100:7009 -r 203.0.113.7:7000 -m -w 1
+      """;
 
   @BeforeAll
   @Timeout(value = 30, unit = TimeUnit.MINUTES)
@@ -112,20 +112,20 @@ class IpvsIT {
   void directRoutingServesIpv4Ipv6AndFirewallMarks() {
     String ipv6 =
         """
-                virtual6=[2001:db8::101]:7000
-                    real6=[2001:db8::7] gate
-                    real6=[2001:db8::8] gate
-                    checktype=connect
-                """;
+        virtual6=[2001:db8::101]:7000
+            real6=[2001:db8::7] gate
+            real6=[2001:db8::8] gate
+            checktype=connect
+        """;
     loadServices(
         6, direct(7000), ipv6, service("7", List.of("198.51.100.7 gate", "198.51.100.8 gate")));
     run(
         ALICE,
         """
-                nft add table ip lab
-                nft 'add chain ip lab mark7 { type filter hook prerouting priority 0; }'
-                nft 'add rule ip lab mark7 tcp dport 7001 meta mark set 7'
-                """);
+        nft add table ip lab
+        nft 'add chain ip lab mark7 { type filter hook prerouting priority 0; }'
+        nft 'add rule ip lab mark7 tcp dport 7001 meta mark set 7'
+        """);
 
     assertEquals(EVEN, countByServer(DIRECT, 7000, 8));
     assertEquals(EVEN, countByServer(DIRECT, 7001, 8));
@@ -140,12 +140,12 @@ class IpvsIT {
     run(
         BOB,
         """
-                modprobe ipip
-                ip link set tunl0 up
-                sysctl -qw net.ipv4.conf.all.rp_filter=0 net.ipv4.conf.tunl0.rp_filter=0
-                sysctl -qw net.ipv4.conf.all.arp_ignore=1 net.ipv4.conf.all.arp_announce=2
-                ip address add 198.51.100.101/32 dev lo
-                """);
+        modprobe ipip
+        ip link set tunl0 up
+        sysctl -qw net.ipv4.conf.all.rp_filter=0 net.ipv4.conf.tunl0.rp_filter=0
+        sysctl -qw net.ipv4.conf.all.arp_ignore=1 net.ipv4.conf.all.arp_announce=2
+        ip address add 198.51.100.101/32 dev lo
+        """);
     try {
       List<String> both = List.of("198.51.100.5 gate", "198.51.100.6 gate");
       write(
@@ -308,11 +308,11 @@ class IpvsIT {
     run(
         BOB,
         """
-                ip netns add original
-                ip -n original link set lo up
-                systemd-run -q --same-dir -u original ip netns exec original sh -c \\
-                    'exec ldirectord -d /etc/ha.d/ldirectord.cf start >original.log 2>&1'
-                """);
+        ip netns add original
+        ip -n original link set lo up
+        systemd-run -q --same-dir -u original ip netns exec original sh -c \\
+            'exec ldirectord -d /etc/ha.d/ldirectord.cf start >original.log 2>&1'
+        """);
     try {
       // One round logs this line at most 14 times.
       String twoRounds = "[ $(grep -c 'Checking on:' original.log) -gt 28 ]";

@@ -85,15 +85,14 @@ final class DataPlanes implements DataPlane {
 
   private void logDataPlaneChoices(Map<String, DirectorFile> next) {
     List<String> fallbacks = new ArrayList<>();
-    next.forEach(
-        (name, file) -> {
-          DirectorFile before = files.get(name);
-          if (file.dataPlane() != (before == null ? DataPlaneKind.NFTABLES : before.dataPlane())) {
-            boolean ipvs = file.dataPlane() == DataPlaneKind.IPVS;
-            context.log().info(name + " uses " + (ipvs ? "IPVS" : "nftables"));
-          }
-          file.fallbackNote().ifPresent(reason -> fallbacks.add(name + ": " + reason));
-        });
+    next.forEach((name, file) -> {
+      DirectorFile before = files.get(name);
+      if (file.dataPlane() != (before == null ? DataPlaneKind.NFTABLES : before.dataPlane())) {
+        boolean ipvs = file.dataPlane() == DataPlaneKind.IPVS;
+        context.log().info(name + " uses " + (ipvs ? "IPVS" : "nftables"));
+      }
+      file.fallbackNote().ifPresent(reason -> fallbacks.add(name + ": " + reason));
+    });
     fallbacks.stream().filter(it -> !notes.contains(it)).forEach(context.log()::info);
     notes = fallbacks;
   }

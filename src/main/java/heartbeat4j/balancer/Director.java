@@ -359,9 +359,8 @@ public final class Director implements AutoCloseable {
     Endpoint endpoint = serviceServer.server().endpoint();
     boolean hasOtherServers =
         healthTracker.distributions().stream()
-            .filter(
-                distribution ->
-                    distribution.service().virtual().equals(serviceServer.service().virtual()))
+            .filter(distribution ->
+                distribution.service().virtual().equals(serviceServer.service().virtual()))
             .flatMap(distribution -> distribution.members().stream())
             .anyMatch(m -> m.weight() > 0 && !m.endpoint().equals(endpoint));
     if (hasOtherServers
@@ -413,13 +412,12 @@ public final class Director implements AutoCloseable {
     appliedOverrides = Map.of();
     applyWeightOverrides();
     schedule.configure(now(), file);
-    changed.forEach(
-        (name, newFile) -> {
-          if (!newFile.equals(before.get(name))) {
-            context.log().info("reloaded " + name);
-            newFile.callback().ifPresent(c -> commands.runInBackground(c, List.of(name)));
-          }
-        });
+    changed.forEach((name, newFile) -> {
+      if (!newFile.equals(before.get(name))) {
+        context.log().info("reloaded " + name);
+        newFile.callback().ifPresent(c -> commands.runInBackground(c, List.of(name)));
+      }
+    });
   }
 
   // --- requests from other threads -----------------------------------------------------------
@@ -521,10 +519,9 @@ public final class Director implements AutoCloseable {
           }
           List<Endpoint> matching =
               realServerEndpoints().stream()
-                  .filter(
-                      it ->
-                          it.toString().equals(server)
-                              || Endpoint.formatAddress(it.address()).equals(server))
+                  .filter(it ->
+                      it.toString().equals(server)
+                          || Endpoint.formatAddress(it.address()).equals(server))
                   .toList();
           List<String> names = matching.stream().map(Endpoint::toString).toList();
           names.forEach(name -> overrides.set(name, override));
@@ -563,13 +560,12 @@ public final class Director implements AutoCloseable {
 
   /** Merges the weight overrides received from a peer. */
   public void mergePeerWeightOverrides(String node, List<String> entries) {
-    events.add(
-        () -> {
-          List<String> changes = overrides.merge(now(), entries);
-          if (!changes.isEmpty()) {
-            onWeightOverridesChanged(changes, " on " + node);
-          }
-        });
+    events.add(() -> {
+      List<String> changes = overrides.merge(now(), entries);
+      if (!changes.isEmpty()) {
+        onWeightOverridesChanged(changes, " on " + node);
+      }
+    });
   }
 
   /** By file name, the first service with {@code failover} that is down; for any thread. */
@@ -675,18 +671,17 @@ public final class Director implements AutoCloseable {
    */
   public void shutDown(boolean keepForwarding) {
     CompletableFuture<Void> ended = new CompletableFuture<>();
-    events.add(
-        () -> {
-          stopping = true;
-          if (keepForwarding) {
-            ended.complete(null);
-          } else {
-            healthTracker.notifications().onShutdown(healthTracker.file().services());
-            runNotifyCommands();
-            commands.runShutdownCommands(healthTracker.upServices());
-            var _ = dataPlaneWorker.removeKernelState().thenAccept(_ -> ended.complete(null));
-          }
-        });
+    events.add(() -> {
+      stopping = true;
+      if (keepForwarding) {
+        ended.complete(null);
+      } else {
+        healthTracker.notifications().onShutdown(healthTracker.file().services());
+        runNotifyCommands();
+        commands.runShutdownCommands(healthTracker.upServices());
+        var _ = dataPlaneWorker.removeKernelState().thenAccept(_ -> ended.complete(null));
+      }
+    });
     try {
       ended.get(10, TimeUnit.SECONDS);
     } catch (InterruptedException _) {

@@ -43,28 +43,26 @@ final class FileWorker implements AutoCloseable {
    */
   void startPollIfIdle(Map<String, DirectorFile> files, Consumer<Set<Endpoint>> inMaintenance) {
     if (!polling.getAndSet(true)) {
-      worker.execute(
-          () -> {
-            try {
-              inMaintenance.accept(pollConfigAndMaintenanceFiles(files));
-            } finally {
-              polling.set(false);
-            }
-          });
+      worker.execute(() -> {
+        try {
+          inMaintenance.accept(pollConfigAndMaintenanceFiles(files));
+        } finally {
+          polling.set(false);
+        }
+      });
     }
   }
 
   private Set<Endpoint> pollConfigAndMaintenanceFiles(Map<String, DirectorFile> files) {
     Set<Endpoint> inMaintenance = new LinkedHashSet<>();
-    files.forEach(
-        (name, file) -> {
-          if (file.autoreload()) {
-            context.reread().accept(name);
-          }
-          Optional<String> directory = file.maintenanceDir();
-          directory.ifPresent(
-              it -> inMaintenance.addAll(serversInMaintenance(ByteText.toPath(it), file)));
-        });
+    files.forEach((name, file) -> {
+      if (file.autoreload()) {
+        context.reread().accept(name);
+      }
+      Optional<String> directory = file.maintenanceDir();
+      directory.ifPresent(
+          it -> inMaintenance.addAll(serversInMaintenance(ByteText.toPath(it), file)));
+    });
     return inMaintenance;
   }
 
@@ -91,14 +89,13 @@ final class FileWorker implements AutoCloseable {
 
   /** Saves the weight overrides for the next daemon. */
   void saveWeightOverrides(WeightOverrides overrides, List<String> lines) {
-    worker.execute(
-        () -> {
-          try {
-            overrides.writeStateFile(lines);
-          } catch (IOException e) {
-            context.log().warn("cannot save weight overrides for the next start: " + e);
-          }
-        });
+    worker.execute(() -> {
+      try {
+        overrides.writeStateFile(lines);
+      } catch (IOException e) {
+        context.log().warn("cannot save weight overrides for the next start: " + e);
+      }
+    });
   }
 
   @Override

@@ -67,12 +67,11 @@ final class WeightOverrides {
   /** The overrides in effect, by server. */
   Map<String, WeightOverride> activeAt(Moment now) {
     Map<String, WeightOverride> overrides = new LinkedHashMap<>();
-    entries.forEach(
-        (server, entry) ->
-            entry
-                .override()
-                .filter(override -> !now.hasReached(override.until()))
-                .ifPresent(override -> overrides.put(server, override)));
+    entries.forEach((server, entry) ->
+        entry
+            .override()
+            .filter(override -> !now.hasReached(override.until()))
+            .ifPresent(override -> overrides.put(server, override)));
     return overrides;
   }
 
@@ -85,18 +84,17 @@ final class WeightOverrides {
 
   private List<String> encode(Moment now, long baseSeconds) {
     List<String> lines = new ArrayList<>();
-    entries.forEach(
-        (server, entry) -> {
-          Optional<WeightOverride> override =
-              entry.override().filter(it -> !now.hasReached(it.until()));
-          String weight = override.map(it -> "" + it.weight()).orElse("-");
-          long end =
-              override
-                  .filter(it -> !it.until().equals(Moment.NEVER))
-                  .map(it -> baseSeconds + secondsLeft(it.until(), now))
-                  .orElse(0L);
-          lines.add("%s %s %d %d".formatted(server, weight, end, entry.number()));
-        });
+    entries.forEach((server, entry) -> {
+      Optional<WeightOverride> override =
+          entry.override().filter(it -> !now.hasReached(it.until()));
+      String weight = override.map(it -> "" + it.weight()).orElse("-");
+      long end =
+          override
+              .filter(it -> !it.until().equals(Moment.NEVER))
+              .map(it -> baseSeconds + secondsLeft(it.until(), now))
+              .orElse(0L);
+      lines.add("%s %s %d %d".formatted(server, weight, end, entry.number()));
+    });
     return lines;
   }
 

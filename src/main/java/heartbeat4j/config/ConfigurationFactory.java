@@ -154,13 +154,12 @@ final class ConfigurationFactory {
       }
     }
     List<PingNodes.PingNode> nodes = new ArrayList<>();
-    draft.pingNodes.forEach(
-        (name, precedingNodes) ->
-            nodes.add(
-                new PingNodes.PingNode(
-                    NodeName.of(name),
-                    groups.contains(name) ? PingNodes.GROUP : PingNodes.HOST,
-                    precedingNodes)));
+    draft.pingNodes.forEach((name, precedingNodes) ->
+        nodes.add(
+            new PingNodes.PingNode(
+                NodeName.of(name),
+                groups.contains(name) ? PingNodes.GROUP : PingNodes.HOST,
+                precedingNodes)));
     boolean ipfailRequested = draft.clients.stream().anyMatch(Client::isIpfail);
     return new PingNodes(
         nodes,

@@ -95,11 +95,10 @@ final class ClientApiAdapter implements ClientListener, ClientApiContext, AutoCl
 
   @Override
   public void onMessage(ClientChannel channel, ClientMessage message, Runnable onProcessed) {
-    runOnLoop(
-        d -> {
-          d.onMessage(channel, message, onProcessed);
-          scheduleDeferredMessages();
-        });
+    runOnLoop(d -> {
+      d.onMessage(channel, message, onProcessed);
+      scheduleDeferredMessages();
+    });
   }
 
   @Override
@@ -161,9 +160,8 @@ final class ClientApiAdapter implements ClientListener, ClientApiContext, AutoCl
     context
         .configuration()
         .apiauth()
-        .forEach(
-            (client, given) ->
-                all.put(client, new ApiPermissions.Permission(given.users(), given.groups())));
+        .forEach((client, given) ->
+            all.put(client, new ApiPermissions.Permission(given.users(), given.groups())));
     return new ApiPermissions(all);
   }
 

@@ -90,17 +90,16 @@ final class ConfigReloader {
     CompletableFuture<ControlAnswer> answer = new CompletableFuture<>();
     context
         .eventLoop()
-        .post(
-            engine -> {
-              answer.complete(
-                  mayBegin.getAsBoolean()
-                      ? applyOrRefuse(engine, disk, requestedAt)
-                      : new ControlAnswer.Refused("cancelled"));
-              if (answer.join() instanceof ControlAnswer.Ok) {
-                engine.setLoadedChange(context.now(), change.orElseThrow());
-              }
-              reply.accept(answer.join());
-            });
+        .post(engine -> {
+          answer.complete(
+              mayBegin.getAsBoolean()
+                  ? applyOrRefuse(engine, disk, requestedAt)
+                  : new ControlAnswer.Refused("cancelled"));
+          if (answer.join() instanceof ControlAnswer.Ok) {
+            engine.setLoadedChange(context.now(), change.orElseThrow());
+          }
+          reply.accept(answer.join());
+        });
     if (answer.join() instanceof ControlAnswer.Ok) {
       new LoadedFiles(paths.configuration(), paths.state()).saveAfterReload();
     }
@@ -201,13 +200,12 @@ final class ConfigReloader {
       PingLinks pingsBefore = pings;
       PingLinks pingsAfter = components.createPingLinks(changed);
       pings = pingsAfter;
-      linkChanges.execute(
-          () -> {
-            pingsAfter.start();
-            before.close();
-            after.start();
-            pingsBefore.close();
-          });
+      linkChanges.execute(() -> {
+        pingsAfter.start();
+        before.close();
+        after.start();
+        pingsBefore.close();
+      });
     }
     startup
         .restartRequiredWarnings(changed)

@@ -170,13 +170,11 @@ final class ControlDispatcher implements ControlHandler {
     if (dryRun) {
       context
           .eventLoop()
-          .post(
-              engine ->
-                  components
-                      .auxiliaryServices()
-                      .fencer()
-                      .dryRun(
-                          node, engine.explainFenceDecision(context.now(), node), pending::reply));
+          .post(engine ->
+              components
+                  .auxiliaryServices()
+                  .fencer()
+                  .dryRun(node, engine.explainFenceDecision(context.now(), node), pending::reply));
     } else {
       submitCommand(new Event.OperatorCommand.Fence(node), pending);
     }
@@ -250,12 +248,11 @@ final class ControlDispatcher implements ControlHandler {
   private void carryOut(PendingRequest pending, Consumer<Engine> change) {
     context
         .eventLoop()
-        .post(
-            engine -> {
-              if (pending.tryBegin()) {
-                change.accept(engine);
-              }
-            });
+        .post(engine -> {
+          if (pending.tryBegin()) {
+            change.accept(engine);
+          }
+        });
   }
 
   private void requestRestart(int seconds, PendingRequest pending) {

@@ -436,10 +436,9 @@ final class DaemonComponents implements LinkListener {
         monitorWarnings.statusRows(
             context.configuration().health(), group -> runsHere(engine, group)));
     DelayedScripts.describe()
-        .map(
-            it ->
-                StatusDocument.Helper.failed(
-                    Code.SCRIPTS_NOT_RUN, "script runner", HelperStatus.RETRYING, it))
+        .map(it ->
+            StatusDocument.Helper.failed(
+                Code.SCRIPTS_NOT_RUN, "script runner", HelperStatus.RETRYING, it))
         .ifPresent(helpers::add);
     return helpers;
   }

@@ -106,12 +106,11 @@ final class DiskCheck implements AutoCloseable {
       validatedAttributes = attributes;
       context
           .eventLoop()
-          .post(
-              _ -> {
-                if (reloads.get() == reloadsBefore) {
-                  updateConfigurationFinding(disk);
-                }
-              });
+          .post(_ -> {
+            if (reloads.get() == reloadsBefore) {
+              updateConfigurationFinding(disk);
+            }
+          });
     }
   }
 
@@ -171,20 +170,15 @@ final class DiskCheck implements AutoCloseable {
     List<StatusDocument.Helper> rows = new ArrayList<>();
     configurationFinding
         .or(() -> director.firstUnloadableFile().map(file -> "the load balancer refuses " + file))
-        .map(
-            reason ->
-                StatusDocument.Helper.failed(
-                    Code.CONFIGURATION_INVALID,
-                    "configuration on disk",
-                    HelperStatus.UNUSABLE,
-                    reason))
+        .map(reason ->
+            StatusDocument.Helper.failed(
+                Code.CONFIGURATION_INVALID, "configuration on disk", HelperStatus.UNUSABLE, reason))
         .ifPresent(rows::add);
     rows.addAll(unfinishedChanges);
     stateFinding
-        .map(
-            reason ->
-                StatusDocument.Helper.failed(
-                    Code.STATE_UNWRITABLE, "state directory", HelperStatus.NOT_WRITABLE, reason))
+        .map(reason ->
+            StatusDocument.Helper.failed(
+                Code.STATE_UNWRITABLE, "state directory", HelperStatus.NOT_WRITABLE, reason))
         .ifPresent(rows::add);
     return rows;
   }

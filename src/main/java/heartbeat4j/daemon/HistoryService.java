@@ -108,11 +108,10 @@ final class HistoryService {
   Consumer<ControlAnswer> recordCommand(
       ControlRequest request, SocketChannel client, Consumer<ControlAnswer> reply) {
     List<HistoryEvent> command = new ArrayList<>();
-    history.runCatchingErrors(
-        () ->
-            CommandEvents.of(request, context.configuration().groups())
-                .map(it -> it.withUser(SocketUser.displayName(client)))
-                .ifPresent(command::add));
+    history.runCatchingErrors(() ->
+        CommandEvents.of(request, context.configuration().groups())
+            .map(it -> it.withUser(SocketUser.displayName(client)))
+            .ifPresent(command::add));
     if (command.isEmpty()) {
       return reply;
     }

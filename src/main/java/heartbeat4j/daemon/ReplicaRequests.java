@@ -136,10 +136,9 @@ final class ReplicaRequests {
     String node = NodeName.of(move.node()).text();
     String reasons =
         databases.stream()
-            .flatMap(
-                it ->
-                    it.describeObstacle(node).stream()
-                        .map(text -> "; %s (%s: %s)".formatted(text, it.name(), it.summary())))
+            .flatMap(it ->
+                it.describeObstacle(node).stream()
+                    .map(text -> "; %s (%s: %s)".formatted(text, it.name(), it.summary())))
             .map(ControlCharacters::toSpaces)
             .collect(Collectors.joining());
     return answer ->

@@ -66,9 +66,8 @@ final class RestartPrecheck {
         .filter(group -> !next.groups().contains(group))
         .map(Group::name)
         .findFirst()
-        .map(
-            group ->
-                "group %s has changed in haresources;".formatted(group)
-                    + " reload it first (ha reload)");
+        .map(group ->
+            "group %s has changed in haresources;".formatted(group)
+                + " reload it first (ha reload)");
   }
 }

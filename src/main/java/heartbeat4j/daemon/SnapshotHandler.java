@@ -41,11 +41,10 @@ final class SnapshotHandler {
       return captured
           .get(TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)
           .<ControlAnswer>map(it -> ControlAnswer.Ok.of(it.toJson()))
-          .orElseGet(
-              () ->
-                  new ControlAnswer.Refused(
-                      "the peer runs Heartbeat 3 or an earlier heartbeat4j"
-                          + " release, which is not simulated"));
+          .orElseGet(() ->
+              new ControlAnswer.Refused(
+                  "the peer runs Heartbeat 3 or an earlier heartbeat4j"
+                      + " release, which is not simulated"));
     } catch (ExecutionException e) {
       String cause = e.getCause().toString().replace('\n', ' ');
       return new ControlAnswer.Failed("internal error: " + cause);
@@ -71,12 +70,11 @@ final class SnapshotHandler {
   private Optional<PlanInput> buildPlanInput(Engine engine) {
     return engine
         .clusterSnapshot(context.now())
-        .map(
-            snapshot ->
-                new PlanInput(
-                    snapshot,
-                    StartupSettings.of(context.configuration()),
-                    components.auxiliaryServices().watchdog().isOpen(),
-                    context.options().manageResources()));
+        .map(snapshot ->
+            new PlanInput(
+                snapshot,
+                StartupSettings.of(context.configuration()),
+                components.auxiliaryServices().watchdog().isOpen(),
+                context.options().manageResources()));
   }
 }

@@ -28,10 +28,9 @@ final class UnfinishedChanges {
   static List<Helper> find(Configuration loaded, Configuration stored, String authkeys) {
     List<Helper> rows = new ArrayList<>();
     describeMemberChange(loaded, stored)
-        .map(
-            it ->
-                Helper.failed(
-                    Code.MEMBERS_NOT_LOADED, "member configuration", HelperStatus.NOT_LOADED, it))
+        .map(it ->
+            Helper.failed(
+                Code.MEMBERS_NOT_LOADED, "member configuration", HelperStatus.NOT_LOADED, it))
         .ifPresent(rows::add);
     findKeyChange(loaded.keys(), stored.keys(), authkeys).ifPresent(rows::add);
     return rows;

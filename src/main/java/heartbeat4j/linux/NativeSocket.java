@@ -131,11 +131,10 @@ public final class NativeSocket implements AutoCloseable {
     int addressBytes = (int) to.byteSize();
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment bytes = arena.allocateFrom(JAVA_BYTE, message);
-      NativeCalls.callChecked(
-          errno ->
-              (long)
-                  SENDTO.invokeExact(
-                      errno, descriptor, bytes, (long) message.length, flags, to, addressBytes));
+      NativeCalls.callChecked(errno ->
+          (long)
+              SENDTO.invokeExact(
+                  errno, descriptor, bytes, (long) message.length, flags, to, addressBytes));
     }
   }
 
@@ -159,11 +158,10 @@ public final class NativeSocket implements AutoCloseable {
       throws NativeCallException {
     try {
       long length =
-          NativeCalls.callChecked(
-              errno ->
-                  (long)
-                      RECVFROM.invokeExact(
-                          errno, descriptor, message, message.byteSize(), 0, from, addressBytes));
+          NativeCalls.callChecked(errno ->
+              (long)
+                  RECVFROM.invokeExact(
+                      errno, descriptor, message, message.byteSize(), 0, from, addressBytes));
       return OptionalInt.of((int) length);
     } catch (NativeCallException e) {
       if (e.errno() == EAGAIN || e.errno() == EINTR) {

@@ -26,11 +26,10 @@ public record PeerCredentials(int pid, int uid, int gid) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment numbers = arena.allocate(JAVA_INT, 3);
       MemorySegment length = arena.allocateFrom(JAVA_INT, BYTES);
-      NativeCalls.callChecked(
-          errno ->
-              (int)
-                  GETSOCKOPT.invokeExact(
-                      errno, descriptor, NativeSocket.SOL_SOCKET, SO_PEERCRED, numbers, length));
+      NativeCalls.callChecked(errno ->
+          (int)
+              GETSOCKOPT.invokeExact(
+                  errno, descriptor, NativeSocket.SOL_SOCKET, SO_PEERCRED, numbers, length));
       return new PeerCredentials(
           numbers.getAtIndex(JAVA_INT, 0),
           numbers.getAtIndex(JAVA_INT, 1),

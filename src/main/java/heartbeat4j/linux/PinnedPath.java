@@ -36,11 +36,10 @@ public record PinnedPath(int descriptor) implements Closeable {
     try (Arena arena = Arena.ofConfined()) {
       return new PinnedPath(
           (int)
-              NativeCalls.callChecked(
-                  errno ->
-                      (int)
-                          OPEN.invokeExact(
-                              errno, arena.allocateFrom(bytes, ISO_8859_1), O_PATH_CLOEXEC)));
+              NativeCalls.callChecked(errno ->
+                  (int)
+                      OPEN.invokeExact(
+                          errno, arena.allocateFrom(bytes, ISO_8859_1), O_PATH_CLOEXEC)));
     } catch (NativeCallException e) {
       throw switch (e.errno()) {
         case NativeCallException.ENOENT -> new NoSuchFileException(path.toString());

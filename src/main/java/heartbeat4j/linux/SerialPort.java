@@ -89,14 +89,13 @@ public final class SerialPort implements AutoCloseable {
   private void lockAndSetRawMode(MemorySegment termios, int baud) throws NativeCallException {
     NativeCalls.callChecked(errno -> (int) FLOCK.invokeExact(errno, descriptor, LOCK_EX_NB));
     NativeCalls.callChecked(errno -> (int) TCGETATTR.invokeExact(errno, descriptor, termios));
-    NativeCalls.callChecked(
-        errno -> {
-          CFMAKERAW.invokeExact(termios);
-          termios.setAtIndex(JAVA_INT, C_IFLAG, IGNBRK);
-          termios.setAtIndex(JAVA_INT, C_CFLAG, CS8_CREAD_CLOCAL);
-          // glibc accepts the rate itself in place of a constant such as B19200.
-          return (int) CFSETSPEED.invokeExact(errno, termios, baud);
-        });
+    NativeCalls.callChecked(errno -> {
+      CFMAKERAW.invokeExact(termios);
+      termios.setAtIndex(JAVA_INT, C_IFLAG, IGNBRK);
+      termios.setAtIndex(JAVA_INT, C_CFLAG, CS8_CREAD_CLOCAL);
+      // glibc accepts the rate itself in place of a constant such as B19200.
+      return (int) CFSETSPEED.invokeExact(errno, termios, baud);
+    });
     long requested = speedOf(termios);
     NativeCalls.callChecked(
         errno -> (int) TCSETATTR.invokeExact(errno, descriptor, TCSANOW, termios));

@@ -23,55 +23,55 @@ import picocli.CommandLine.Model.UsageMessageSpec;
 public final class CommandSpecs {
   private static final String HEARTBEAT =
       """
-            -f || Run in the foreground, as under systemd.
-            -d || Increase the debug level; may be repeated.
-            -l || Run without realtime priority.
-            -M || Send heartbeats but do not manage resources.
-            -v || Log the effective configuration at startup.
-            -k || Stop the daemon and its resource groups; another node takes over.
-            -r || Reload the configuration, or start the daemon if it is stopped.
-            -s || Show whether the daemon is running (exit code 0, 1 or 3).
-            -V || Print the version.
-            -D, -W || Print the default values of directives.
-            --observe || Monitor a cluster without joining it; accepts -d, -f, -k and -s.
-            -R || Refused: use ha restart.
-            -C | STATE | Refused, like -R.
-            """;
+      -f || Run in the foreground, as under systemd.
+      -d || Increase the debug level; may be repeated.
+      -l || Run without realtime priority.
+      -M || Send heartbeats but do not manage resources.
+      -v || Log the effective configuration at startup.
+      -k || Stop the daemon and its resource groups; another node takes over.
+      -r || Reload the configuration, or start the daemon if it is stopped.
+      -s || Show whether the daemon is running (exit code 0, 1 or 3).
+      -V || Print the version.
+      -D, -W || Print the default values of directives.
+      --observe || Monitor a cluster without joining it; accepts -d, -f, -k and -s.
+      -R || Refused: use ha restart.
+      -C | STATE | Refused, like -R.
+      """;
 
   private static final String HEARTBEAT_CODES =
       """
-             0 | success, or already in the requested state; with -s: running
-             1 | failure; with -s: not running, but a pid file exists
-             2 | invalid arguments
-             3 | with -s: not running
-             4 | permission to read the configuration was denied
-             6 | invalid configuration; all errors are logged
-             12 | with -r: no response within 5 s, or no result within 30 s
-             69 | under systemd: a daemon started outside systemd is already running
-             70 | internal error
-            """;
+       0 | success, or already in the requested state; with -s: running
+       1 | failure; with -s: not running, but a pid file exists
+       2 | invalid arguments
+       3 | with -s: not running
+       4 | permission to read the configuration was denied
+       6 | invalid configuration; all errors are logged
+       12 | with -r: no response within 5 s, or no result within 30 s
+       69 | under systemd: a daemon started outside systemd is already running
+       70 | internal error
+      """;
 
   private static final String HAND_OVER_CODES =
       """
-             0 | request accepted; with --wait: the groups have moved
-             1 | refused, failed, not running, permission denied or invalid arguments
-             12 | the daemon did not respond within 5 s
-            """;
+       0 | request accepted; with --wait: the groups have moved
+       1 | refused, failed, not running, permission denied or invalid arguments
+       12 | the daemon did not respond within 5 s
+      """;
 
   private static final String MEMBER_CODES =
       """
-             0 | request sent to the daemon
-             1 | no node specified, heartbeat is not running, or not run as root
-            """;
+       0 | request sent to the daemon
+       1 | no node specified, heartbeat is not running, or not run as root
+      """;
 
   private static final String CL_STATUS_CODES =
       """
-             0 | success; the queried object is running or up
-             1 | the queried object is down, dead, not running or not set
-             11 | unknown subcommand, option or node, or missing parameter
-             12 | the daemon did not respond within 5 s
-             13 | unknown link, or invalid response
-            """;
+       0 | success; the queried object is running or up
+       1 | the queried object is down, dead, not running or not set
+       11 | unknown subcommand, option or node, or missing parameter
+       12 | the daemon did not respond within 5 s
+       13 | unknown link, or invalid response
+      """;
 
   /** A parameter in cl_status's usage. Group 1 matches if it is optional; group 2 is its name. */
   private static final Pattern PARAMETER = Pattern.compile("(\\[)?<([a-z-]+)>\\]?");

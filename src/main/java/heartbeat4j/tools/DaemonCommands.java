@@ -79,10 +79,9 @@ final class DaemonCommands implements InProcessCommands {
       return Optional.empty();
     }
     return StatusOptions.parse(arguments.subList(1, arguments.size()), invocation.coloured())
-        .flatMap(
-            options ->
-                queryStatusUnlessTooLarge(daemon)
-                    .map(it -> StatusQuery.show(_ -> it, out, err, options)));
+        .flatMap(options ->
+            queryStatusUnlessTooLarge(daemon)
+                .map(it -> StatusQuery.show(_ -> it, out, err, options)));
   }
 
   /** Empty if the status exceeds {@link #STATUS_CHARS_MAX}. */

@@ -18,17 +18,17 @@ import org.junit.jupiter.api.Test;
 class ServiceCacheTest {
   private static final String FIRST =
       """
-            virtual = 192.0.2.100:80
-                real = 198.51.100.11:80 masq 5
-            # a remark
-                real = 198.51.100.12:80 masq 5
+      virtual = 192.0.2.100:80
+          real = 198.51.100.11:80 masq 5
+      # a remark
+          real = 198.51.100.12:80 masq 5
 
-            """;
+      """;
   private static final String SECOND =
       """
-            virtual = 192.0.2.101:80
-                real = 198.51.100.13:80 masq 5
-            """;
+      virtual = 192.0.2.101:80
+          real = 198.51.100.13:80 masq 5
+      """;
 
   private final ServiceCache cache = new ServiceCache();
 

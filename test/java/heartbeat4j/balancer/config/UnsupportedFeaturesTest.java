@@ -81,23 +81,23 @@ class UnsupportedFeaturesTest {
       delimiter = '|',
       textBlock =
           """
-                    - | 80; masq | - | NFTABLES |
-                    - | 80; ipip | - | IPVS |
-                    - | 80; masq; fallback = 192.0.2.9 ipip | - | IPVS |
-                    - | 80; masq; scheduler = lblc | - | IPVS |
-                    - | 80; masq; scheduler = lblcr | - | IPVS |
-                    - | 80; ipip | ip_vs | IPVS | ERROR ipip needs IPVS, but this kernel has no
-                    - | 80; ipip | ipvsadm | IPVS | ERROR install the package ipvsadm
-                    auto | 80; masq | - | IPVS |
-                    auto | 80; masq | ip_vs | NFTABLES | NOTE uses nftables here because this kernel
-                    auto | 80; masq | ipvsadm | NFTABLES | NOTE ipvsadm is not installed
-                    auto | 80; ipip | ip_vs | IPVS | ERROR ipip needs IPVS
-                    ipvs | 80; masq | ip_vs | IPVS | ERROR dataplane = ipvs needs IPVS
-                    ipvs | 80; masq | ip_vs_wrr | IPVS | ERROR no ip_vs_wrr module
-                    ipvs | 21; masq | ip_vs_ftp | IPVS | WARNING ip_vs_ftp module
-                    nftables | 80; ipip | - | NFTABLES | ERROR set dataplane = ipvs
-                    nftables | 80; masq; scheduler = lblc | - | NFTABLES | ERROR lblc needs IPVS
-                    """)
+          - | 80; masq | - | NFTABLES |
+          - | 80; ipip | - | IPVS |
+          - | 80; masq; fallback = 192.0.2.9 ipip | - | IPVS |
+          - | 80; masq; scheduler = lblc | - | IPVS |
+          - | 80; masq; scheduler = lblcr | - | IPVS |
+          - | 80; ipip | ip_vs | IPVS | ERROR ipip needs IPVS, but this kernel has no
+          - | 80; ipip | ipvsadm | IPVS | ERROR install the package ipvsadm
+          auto | 80; masq | - | IPVS |
+          auto | 80; masq | ip_vs | NFTABLES | NOTE uses nftables here because this kernel
+          auto | 80; masq | ipvsadm | NFTABLES | NOTE ipvsadm is not installed
+          auto | 80; ipip | ip_vs | IPVS | ERROR ipip needs IPVS
+          ipvs | 80; masq | ip_vs | IPVS | ERROR dataplane = ipvs needs IPVS
+          ipvs | 80; masq | ip_vs_wrr | IPVS | ERROR no ip_vs_wrr module
+          ipvs | 21; masq | ip_vs_ftp | IPVS | WARNING ip_vs_ftp module
+          nftables | 80; ipip | - | NFTABLES | ERROR set dataplane = ipvs
+          nftables | 80; masq; scheduler = lblc | - | NFTABLES | ERROR lblc needs IPVS
+          """)
   void dataPlaneDependsOnTheFileAndTheHost(
       String directive, String service, String missing, DataPlaneKind plane, String finding) {
     DirectorFile file = read(text(directive, service), missing, new ServiceCache());
@@ -111,33 +111,33 @@ class UnsupportedFeaturesTest {
       delimiter = '|',
       textBlock =
           """
-                    80; masq; scheduler = wrrr | ERROR unknown scheduler | ERROR unknown scheduler
-                    80; masq; scheduler = random | | ERROR only nftables has it
-                    80; masq; scheduler = ovf | WARNING never overflows |
-                    80; gate; scheduler = wlc | WARNING cannot count |
-                    80; masq; scheduler = lc | NOTE up to a second old |
-                    80; gate 1 u:9 | WARNING u: is not enforced | NOTE counts closed connections
-                    80; masq 1 l:9 | NOTE without u: | NOTE without u:
-                    80; masq 9; real = 192.0.2.8 masq; scheduler = rr | WARNING by weight | NOTE wrr
-                    80; masq; real = 192.0.2.8 masq 0; scheduler = rr | |
-                    80; masq; persistent = 60 | NOTE after a takeover |
-                    80; masq; persistent = 2678401 | NOTE after a takeover | WARNING 31 days
-                    80; masq; netmask = 255.0.0.0 | NOTE no effect | NOTE no effect
-                    80; masq; passive = yes | | WARNING no effect on IPVS
-                    80; gate; passive = yes | WARNING gate servers | WARNING no effect on IPVS
-                    80; masq; ops = yes | WARNING protocol = udp | WARNING protocol = udp
-                    53; masq; ops = yes | WARNING go to one server |
-                    80; masq; cleanstop = no | WARNING forwarding ends |
-                    80; masq; scheduler = mh | | NOTE add mh-fallback
-                    80; masq; scheduler = mh; quiescent = yes | | WARNING add mh-fallback
-                    80; masq; scheduler = mh; schedflags = mh-fallback | |
-                    80; masq; scheduler = mh; schedflags = flag-1,x | WARNING x | WARNING x
-                    80; masq; fallback = 127.0.0.1 masq | | WARNING loopback address with masq
-                    80; masq; fallback = 127.0.0.1:8080 | | WARNING keeps the port
-                    21; masq | WARNING data connection |
-                    21; gate | WARNING data connection | WARNING persistent = 600
-                    mark; gate | WARNING fragmentation needed |
-                    """)
+          80; masq; scheduler = wrrr | ERROR unknown scheduler | ERROR unknown scheduler
+          80; masq; scheduler = random | | ERROR only nftables has it
+          80; masq; scheduler = ovf | WARNING never overflows |
+          80; gate; scheduler = wlc | WARNING cannot count |
+          80; masq; scheduler = lc | NOTE up to a second old |
+          80; gate 1 u:9 | WARNING u: is not enforced | NOTE counts closed connections
+          80; masq 1 l:9 | NOTE without u: | NOTE without u:
+          80; masq 9; real = 192.0.2.8 masq; scheduler = rr | WARNING by weight | NOTE wrr
+          80; masq; real = 192.0.2.8 masq 0; scheduler = rr | |
+          80; masq; persistent = 60 | NOTE after a takeover |
+          80; masq; persistent = 2678401 | NOTE after a takeover | WARNING 31 days
+          80; masq; netmask = 255.0.0.0 | NOTE no effect | NOTE no effect
+          80; masq; passive = yes | | WARNING no effect on IPVS
+          80; gate; passive = yes | WARNING gate servers | WARNING no effect on IPVS
+          80; masq; ops = yes | WARNING protocol = udp | WARNING protocol = udp
+          53; masq; ops = yes | WARNING go to one server |
+          80; masq; cleanstop = no | WARNING forwarding ends |
+          80; masq; scheduler = mh | | NOTE add mh-fallback
+          80; masq; scheduler = mh; quiescent = yes | | WARNING add mh-fallback
+          80; masq; scheduler = mh; schedflags = mh-fallback | |
+          80; masq; scheduler = mh; schedflags = flag-1,x | WARNING x | WARNING x
+          80; masq; fallback = 127.0.0.1 masq | | WARNING loopback address with masq
+          80; masq; fallback = 127.0.0.1:8080 | | WARNING keeps the port
+          21; masq | WARNING data connection |
+          21; gate | WARNING data connection | WARNING persistent = 600
+          mark; gate | WARNING fragmentation needed |
+          """)
   void findingsForAServiceDependOnItsDataPlane(String service, String nftables, String ipvs) {
     assertFinding(nftables, read(text("nftables", service), "-", new ServiceCache()));
     assertFinding(ipvs, read(text("ipvs", service), "-", new ServiceCache()));

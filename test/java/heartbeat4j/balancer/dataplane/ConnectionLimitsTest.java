@@ -15,11 +15,11 @@ class ConnectionLimitsTest {
   private final VirtualService service =
       ServerHealthTrackerTest.file(
               """
-                            virtual = 192.0.2.100:80
-                                real = 198.51.100.11:80 masq 5 l:50 u:100
-                                real = 198.51.100.12:80 masq 3 u:100
-                                real = 198.51.100.13:80 masq 1
-                            """)
+              virtual = 192.0.2.100:80
+                  real = 198.51.100.11:80 masq 5 l:50 u:100
+                  real = 198.51.100.12:80 masq 3 u:100
+                  real = 198.51.100.13:80 masq 1
+              """)
           .services()
           .getFirst();
 

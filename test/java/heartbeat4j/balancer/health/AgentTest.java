@@ -24,11 +24,11 @@ import org.junit.jupiter.api.Test;
 class AgentTest {
   private static final String SERVICE =
       """
-            virtual = 192.0.2.100:80
-                real = 127.0.0.1:80 masq 40
-                checktype = on
-                agentport = %d
-            """;
+      virtual = 192.0.2.100:80
+          real = 127.0.0.1:80 masq 40
+          checktype = on
+          agentport = %d
+      """;
 
   /** Returns the state and weight of the server after each reply of its agent. */
   private static List<String> statesAfterReplies(String... lines) throws Exception {

@@ -13,10 +13,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 class AlternatingCheckTest {
   private static final String FILE =
       """
-            virtual = 192.0.2.100:80
-                real = 198.51.100.7:80 masq
-                checktype = 2
-            """;
+      virtual = 192.0.2.100:80
+          real = 198.51.100.7:80 masq
+          checktype = 2
+      """;
 
   /** A result is + or -; a check is F for full or c for connect. */
   @ParameterizedTest

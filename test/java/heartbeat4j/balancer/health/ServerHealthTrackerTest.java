@@ -35,12 +35,12 @@ public class ServerHealthTrackerTest {
 
   private static final String TWO_SERVERS =
       """
-            failurecount = 2
-            virtual = 192.0.2.100:80
-                real = 198.51.100.11:80 masq 5
-                real = 198.51.100.12:80 masq 3
-                fallback = 198.51.100.99:80 masq
-            """;
+      failurecount = 2
+      virtual = 192.0.2.100:80
+          real = 198.51.100.11:80 masq 5
+          real = 198.51.100.12:80 masq 3
+          fallback = 198.51.100.99:80 masq
+      """;
 
   private final DirectorFile file = file(TWO_SERVERS);
   private final ServerHealthTracker tracker = new ServerHealthTracker(file);
@@ -95,11 +95,11 @@ public class ServerHealthTrackerTest {
     DirectorFile one =
         file(
             """
-                virtual = 192.0.2.100:80
-                    real = 198.51.100.11:80 masq
-                    agentport = 81
-                    risecount = 2
-                """);
+            virtual = 192.0.2.100:80
+                real = 198.51.100.11:80 masq
+                agentport = 81
+                risecount = 2
+            """);
     var health = new ServerHealthTracker(one);
     RealServer server = server(one, 0);
     var login = new CheckFailure(CheckFailure.Cause.LOGIN);
@@ -438,9 +438,9 @@ public class ServerHealthTrackerTest {
         START,
         file(
             """
-                        virtual = 192.0.2.100:80
-                            real = 198.51.100.1->198.51.103.232:80 masq
-                        """));
+            virtual = 192.0.2.100:80
+                real = 198.51.100.1->198.51.103.232:80 masq
+            """));
     List<ServerCheck> all = schedule.takeDueChecks(START.plus(Duration.ofSeconds(5)));
     ServerCheck alive = all.getLast();
     all.forEach(check -> schedule.onCheckFinished(check, check == alive ? GOOD : none));

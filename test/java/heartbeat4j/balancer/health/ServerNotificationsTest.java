@@ -14,12 +14,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ServerNotificationsTest {
   private static final String SERVICE =
       """
-            virtual = 192.0.2.100:80
-                real = 198.51.100.11:8080 masq
-                failurecount = 2
-                notify_up = U
-                notify_down = D
-            """;
+      virtual = 192.0.2.100:80
+          real = 198.51.100.11:8080 masq
+          failurecount = 2
+          notify_up = U
+          notify_down = D
+      """;
 
   /** Each event is a check result (+, -), a reload (r), a drain (d) or the shutdown (s). */
   @ParameterizedTest

@@ -91,32 +91,26 @@ final class FakeIpvs implements IpvsKernel {
   /** The output of {@code ipvsadm -Sn}. */
   List<String> saved() {
     List<String> lines = new ArrayList<>();
-    options.forEach(
-        (key, its) -> {
-          lines.add("-A " + key + " " + its);
-          servers
-              .get(key)
-              .forEach(
-                  (server, rest) ->
-                      lines.add(
-                          "-a %s -r %s %s".formatted(key, server, rest.replaceFirst(" -x.*", ""))));
-        });
+    options.forEach((key, its) -> {
+      lines.add("-A " + key + " " + its);
+      servers
+          .get(key)
+          .forEach((server, rest) ->
+              lines.add("-a %s -r %s %s".formatted(key, server, rest.replaceFirst(" -x.*", ""))));
+    });
     return lines;
   }
 
   private void thresholds(Consumer<String> output) {
     Map<String, String> names = Map.of("-t", "TCP  ", "-u", "UDP  ", "-f", "FWM  ");
-    servers.forEach(
-        (key, its) -> {
+    servers.forEach((key, its) -> {
+      output.accept(
+          names.get(key.substring(0, 2)) + key.substring(3).replace("-6", "IPv6") + " wrr");
+      its.forEach((server, rest) ->
           output.accept(
-              names.get(key.substring(0, 2)) + key.substring(3).replace("-6", "IPv6") + " wrr");
-          its.forEach(
-              (server, rest) ->
-                  output.accept(
-                      "  -> %s  %s  %d  0  "
-                          .formatted(
-                              server, rest.replaceFirst(".*-x (\\d+) -y", "$1 "), connections)));
-        });
+              "  -> %s  %s  %d  0  "
+                  .formatted(server, rest.replaceFirst(".*-x (\\d+) -y", "$1 "), connections)));
+    });
   }
 
   @Override

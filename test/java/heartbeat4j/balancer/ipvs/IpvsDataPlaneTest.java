@@ -30,28 +30,28 @@ import org.junit.jupiter.params.provider.ValueSource;
 class IpvsDataPlaneTest {
   private static final String WEB =
       """
-            virtual = 198.51.100.100:80
-                real = 192.0.2.7:80 masq 3
-                real = 192.0.2.8:80 masq 1 l:5 u:10
-                persistent = 600
-                checktype = on
-            """;
+      virtual = 198.51.100.100:80
+          real = 192.0.2.7:80 masq 3
+          real = 192.0.2.8:80 masq 1 l:5 u:10
+          persistent = 600
+          checktype = on
+      """;
 
   private static final String MAIL =
       """
-            virtual = 198.51.100.100:25
-                real = 192.0.2.7:25 masq
-                checktype = on
-            """;
+      virtual = 198.51.100.100:25
+          real = 192.0.2.7:25 masq
+          checktype = on
+      """;
 
   private static final String SELF =
       """
-            virtual = 198.51.100.101:80
-                real = 198.51.100.5:80 gate 2
-                real = 198.51.100.6:80 gate 2
-                scheduler = sh
-                checktype = on
-            """;
+      virtual = 198.51.100.101:80
+          real = 198.51.100.5:80 gate 2
+          real = 198.51.100.6:80 gate 2
+          scheduler = sh
+          checktype = on
+      """;
 
   private static final List<String> MAIL_SAVED =
       List.of("-A -t 198.51.100.100:25 -s wrr", "-a -t 198.51.100.100:25 -r 192.0.2.7:25 -m -w 1");

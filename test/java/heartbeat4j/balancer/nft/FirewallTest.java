@@ -38,37 +38,37 @@ class FirewallTest {
       delimiter = '|',
       textBlock =
           """
-                    nothing | accept | counter
-                    nothing | accept | ct state invalid drop
-                    nothing | accept | iifname "lo" drop
-                    nothing | accept | log prefix "drop " comment "reject"
-                    nothing | drop   | counter accept
-                    nothing | drop   | jump other / accept
-                    nothing | accept | ct status dnat accept; reject with icmpx admin-prohibited
-                    blocks  | drop   | counter
-                    blocks  | accept | counter drop
-                    blocks  | accept | jump other / reject with icmp port-unreachable
-                    blocks  | drop   | ct state established,related accept
-                    blocks  | drop   | ct state { established, related } accept
-                    blocks  | drop   | ct state vmap { invalid : drop, established : accept }
-                    blocks  | drop   | meta l4proto icmp icmp type echo-request accept
-                    blocks  | drop   | jump other; iif "lo" accept / return
-                    note    | drop   | oifname "br-lan" jump other / tcp dport 80 accept
-                    blocks  | drop   | jump other / jump other
-                    note    | drop   | ct state established,related,new accept
-                    note    | drop   | ct state { established, new } accept
-                    note    | drop   | ct state vmap { established : accept, new : accept }
-                    note    | drop   | iifname != "lo" accept
-                    note    | drop   | ct state new queue flags bypass to 0
-                    note    | drop   | meta l4proto { icmp, tcp } accept
-                    note    | drop   | meta l4proto { tcp, icmp } accept
-                    note    | drop   | ip daddr vmap @servers
-                    note    | drop   | jump other / ip daddr 192.0.2.2 accept
-                    note    | accept | tcp dport 80 drop
-                    note    | accept | tcp dport 80 return; drop
-                    note    | accept | jump other / tcp dport 80 return; drop
-                    note    | accept | tcp dport 80 goto other; drop / counter
-                    """)
+          nothing | accept | counter
+          nothing | accept | ct state invalid drop
+          nothing | accept | iifname "lo" drop
+          nothing | accept | log prefix "drop " comment "reject"
+          nothing | drop   | counter accept
+          nothing | drop   | jump other / accept
+          nothing | accept | ct status dnat accept; reject with icmpx admin-prohibited
+          blocks  | drop   | counter
+          blocks  | accept | counter drop
+          blocks  | accept | jump other / reject with icmp port-unreachable
+          blocks  | drop   | ct state established,related accept
+          blocks  | drop   | ct state { established, related } accept
+          blocks  | drop   | ct state vmap { invalid : drop, established : accept }
+          blocks  | drop   | meta l4proto icmp icmp type echo-request accept
+          blocks  | drop   | jump other; iif "lo" accept / return
+          note    | drop   | oifname "br-lan" jump other / tcp dport 80 accept
+          blocks  | drop   | jump other / jump other
+          note    | drop   | ct state established,related,new accept
+          note    | drop   | ct state { established, new } accept
+          note    | drop   | ct state vmap { established : accept, new : accept }
+          note    | drop   | iifname != "lo" accept
+          note    | drop   | ct state new queue flags bypass to 0
+          note    | drop   | meta l4proto { icmp, tcp } accept
+          note    | drop   | meta l4proto { tcp, icmp } accept
+          note    | drop   | ip daddr vmap @servers
+          note    | drop   | jump other / ip daddr 192.0.2.2 accept
+          note    | accept | tcp dport 80 drop
+          note    | accept | tcp dport 80 return; drop
+          note    | accept | jump other / tcp dport 80 return; drop
+          note    | accept | tcp dport 80 goto other; drop / counter
+          """)
   void forwardChainBlocksOnlyIfNoRuleCanAcceptANewConnection(
       String expected, String policy, String rules) {
     assertEquals(expected, finding("masq", nft("inet", "forward", policy, rules)));

@@ -19,12 +19,12 @@ import org.junit.jupiter.api.Test;
 class LeastConnectionsTest {
   private static final String SERVICE =
       """
-            virtual = 192.0.2.100:80
-                real = 198.51.100.1:80 masq %d
-                real = 198.51.100.2:80 masq
-                real = 198.51.100.3:80 masq
-                scheduler = wlc
-            """;
+      virtual = 192.0.2.100:80
+          real = 198.51.100.1:80 masq %d
+          real = 198.51.100.2:80 masq
+          real = 198.51.100.3:80 masq
+          scheduler = wlc
+      """;
 
   private static TrafficDistribution distribution(int weight) {
     DirectorFile file = ServerHealthTrackerTest.file(SERVICE.formatted(weight));
@@ -32,10 +32,9 @@ class LeastConnectionsTest {
     file.services()
         .getFirst()
         .servers()
-        .forEach(
-            server ->
-                tracker.onCheckResult(
-                    new Moment(0), server.healthCheck(), new CheckResult(true, "", Duration.ZERO)));
+        .forEach(server ->
+            tracker.onCheckResult(
+                new Moment(0), server.healthCheck(), new CheckResult(true, "", Duration.ZERO)));
     return tracker.distributions().getFirst();
   }
 

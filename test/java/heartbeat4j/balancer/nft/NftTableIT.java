@@ -30,40 +30,40 @@ class NftTableIT {
 
   private static final String ALL_KINDS =
       """
-            virtual = 198.51.100.100:80
-                real = 192.0.2.11:80 masq 5
-                real = 192.0.2.12:80 masq 3
-                fallback = 127.0.0.1:8080
-                scheduler = %1$s
-                schedflags = sh-port
-            virtual = 7
-                real = 192.0.2.11 masq
-                real = 192.0.2.12 gate
-                checktype = connect
-                checkport = 80
-                scheduler = %1$s
-                persistent = 30
-                netmask = 255.255.255.0
-            virtual6 = [2001:db8::100]:443
-                real6 = [2001:db8:1::11]:443 gate
-                real6 = [2001:db8:1::12]:443 masq
-                scheduler = %1$s
-                persistent = 30
-                netmask = 64
-            virtual = 198.51.100.100:53
-                real = 192.0.2.11:53 masq
-                real = 192.0.2.12:53 gate
-                fallback = 192.0.2.99
-                protocol = udp
-                checktype = ping
-                scheduler = %1$s
-            virtual = 198.51.100.101:80
-                real = 192.0.2.11:80 masq
-                scheduler = %1$s
-            virtual6 = [2001:db8::101]:443
-                real6 = [2001:db8:1::12]:443 masq
-                scheduler = %1$s
-            """;
+      virtual = 198.51.100.100:80
+          real = 192.0.2.11:80 masq 5
+          real = 192.0.2.12:80 masq 3
+          fallback = 127.0.0.1:8080
+          scheduler = %1$s
+          schedflags = sh-port
+      virtual = 7
+          real = 192.0.2.11 masq
+          real = 192.0.2.12 gate
+          checktype = connect
+          checkport = 80
+          scheduler = %1$s
+          persistent = 30
+          netmask = 255.255.255.0
+      virtual6 = [2001:db8::100]:443
+          real6 = [2001:db8:1::11]:443 gate
+          real6 = [2001:db8:1::12]:443 masq
+          scheduler = %1$s
+          persistent = 30
+          netmask = 64
+      virtual = 198.51.100.100:53
+          real = 192.0.2.11:53 masq
+          real = 192.0.2.12:53 gate
+          fallback = 192.0.2.99
+          protocol = udp
+          checktype = ping
+          scheduler = %1$s
+      virtual = 198.51.100.101:80
+          real = 192.0.2.11:80 masq
+          scheduler = %1$s
+      virtual6 = [2001:db8::101]:443
+          real6 = [2001:db8:1::12]:443 masq
+          scheduler = %1$s
+      """;
 
   @BeforeEach
   void needsRoot() {
@@ -128,9 +128,9 @@ class NftTableIT {
             ruleset(
                 table(file).fullRewriteCommands(allGood(file)),
                 """
-                                add element inet heartbeat4j s2_stay { 203.0.113.0 : 1 }
-                                add rule inet heartbeat4j input tcp dport 4711 drop
-                                """,
+                add element inet heartbeat4j s2_stay { 203.0.113.0 : 1 }
+                add rule inet heartbeat4j input tcp dport 4711 drop
+                """,
                 afterIpvs.fullRewriteCommands(allGood(file))));
 
     assertTrue(rules.contains("203.0.113.0"), rules);

@@ -18,11 +18,11 @@ class ServerMarksTest {
   private static final String WEB = "virtual6 = [2001:db8::1]:80\n\treal6 = [2001:db8::2] masq\n";
   private static final String DNS =
       """
-            virtual = 192.0.2.1:53
-            \tprotocol = udp
-            \tchecktype = on
-            \treal = 192.0.2.18 masq
-            """;
+      virtual = 192.0.2.1:53
+      \tprotocol = udp
+      \tchecktype = on
+      \treal = 192.0.2.18 masq
+      """;
 
   @TempDir private Path directory;
 

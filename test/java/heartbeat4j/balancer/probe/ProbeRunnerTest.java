@@ -53,9 +53,8 @@ class ProbeRunnerTest {
   private static final InetAddress LOCAL = InetAddress.ofLiteral("127.0.0.1");
 
   private final ProbeRunner probes =
-      new ProbeRunner(
-          (line, arguments, _) ->
-              new ProgramRunner.ProgramResult(line.endsWith("good"), String.join(" ", arguments)));
+      new ProbeRunner((line, arguments, _) ->
+          new ProgramRunner.ProgramResult(line.endsWith("good"), String.join(" ", arguments)));
 
   private HttpServer web;
 

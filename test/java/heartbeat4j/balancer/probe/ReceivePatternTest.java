@@ -22,23 +22,23 @@ class ReceivePatternTest {
       delimiter = ';',
       textBlock =
           """
-                    {"status":"UP"};       {"status":"UP"};  {"status":"DOWN"}
-                    ^a{2,3}{$;             aa{;              aaaa{
-                    ^\\{\\p{Lu}\\x{41};    {BA;              {bA
-                    \\Q{[[:word:]]\\E;     {[[:word:]];      {a
-                    ^[[:digit:]]+$;        42;               digit
-                    ^[[:^alpha:]x]+$;      4x;               4y
-                    [[:upper:][:xdigit:]]; f;                g
-                    ^[[:word:]-]+$;        a_-1;             a.1
-                    ^[[]a[]b]$;            [a];              [ac
-                    ^(a|b)*\\1c;           abbc;             abac
-                    ^(?P<n>a|[b-d])+$;     abd;              abe
-                    ^[(a|b)*]$;            |;                ab
-                    ^\\(a|b\\)*$;          (a;               ac
-                    ^l..uft;               läuft;            lauft
-                    ^l.uft;                läuft;            luft
-                    [:digit:];             d;                1
-                    """)
+          {"status":"UP"};       {"status":"UP"};  {"status":"DOWN"}
+          ^a{2,3}{$;             aa{;              aaaa{
+          ^\\{\\p{Lu}\\x{41};    {BA;              {bA
+          \\Q{[[:word:]]\\E;     {[[:word:]];      {a
+          ^[[:digit:]]+$;        42;               digit
+          ^[[:^alpha:]x]+$;      4x;               4y
+          [[:upper:][:xdigit:]]; f;                g
+          ^[[:word:]-]+$;        a_-1;             a.1
+          ^[[]a[]b]$;            [a];              [ac
+          ^(a|b)*\\1c;           abbc;             abac
+          ^(?P<n>a|[b-d])+$;     abd;              abe
+          ^[(a|b)*]$;            |;                ab
+          ^\\(a|b\\)*$;          (a;               ac
+          ^l..uft;               läuft;            lauft
+          ^l.uft;                läuft;            luft
+          [:digit:];             d;                1
+          """)
   void matchesAsInPerl(String receive, String matching, String other) {
     assertTrue(ReceivePattern.containsMatch(receive, matching));
     assertFalse(ReceivePattern.containsMatch(receive, other));

@@ -58,19 +58,19 @@ class FenceAgentParserTest {
       delimiter = '|',
       textBlock =
           """
-                    secondary                                  | needs "[timeout=60s] NODE AGENT
-                    primary fence_ipmilan ip=192.0.2.61        | duplicate line for primary
-                    third fence_ipmilan ip=192.0.2.61          | third is not a node of ha.cf
-                    third fence_ipmilan ip=192.0.2.61          | secondary could not be fenced
-                    secondary fence_ipmi ip=192.0.2.61         | install the package fence-agents
-                    secondary /tmp/fence ip=192.0.2.61         | chmod o-w /tmp/fence
-                    secondary fence_ipmilan password=my s3cret | option 2 is not NAME=VALUE
-                    secondary fence_ipmilan version=1          | the agent fences nothing
-                    secondary password=s3cret ip=192.0.2.61    | needs "[timeout=60s] NODE AGENT
-                    secondary fence_ipmilan action=status      | action must be reboot or off
-                    secondary fence_ipmilan ip=192.0.2.60      | the wrong node would be fenced
-                    timeout=2h secondary fence_ipmilan         | write a time of at most an hour
-                    """)
+          secondary                                  | needs "[timeout=60s] NODE AGENT
+          primary fence_ipmilan ip=192.0.2.61        | duplicate line for primary
+          third fence_ipmilan ip=192.0.2.61          | third is not a node of ha.cf
+          third fence_ipmilan ip=192.0.2.61          | secondary could not be fenced
+          secondary fence_ipmi ip=192.0.2.61         | install the package fence-agents
+          secondary /tmp/fence ip=192.0.2.61         | chmod o-w /tmp/fence
+          secondary fence_ipmilan password=my s3cret | option 2 is not NAME=VALUE
+          secondary fence_ipmilan version=1          | the agent fences nothing
+          secondary password=s3cret ip=192.0.2.61    | needs "[timeout=60s] NODE AGENT
+          secondary fence_ipmilan action=status      | action must be reboot or off
+          secondary fence_ipmilan ip=192.0.2.60      | the wrong node would be fenced
+          timeout=2h secondary fence_ipmilan         | write a time of at most an hour
+          """)
   void invalidLineIsRejectedWithoutRevealingItsPassword(String rest, String expected) {
     String errors = TestConfig.errors(withSecondLine(rest)).toString();
 

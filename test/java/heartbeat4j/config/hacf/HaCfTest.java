@@ -74,16 +74,16 @@ class HaCfTest {
   void parametersAreRecordedAsWrittenWithDefaults() {
     String text =
         """
-                deadtime 5
-                udp eth0
-                crm off
-                logfacility local0
-                node primary secondary
-                nice_failback on
-                quorum_server foo
-                env A=1
-                keepalive 3 2
-                """;
+        deadtime 5
+        udp eth0
+        crm off
+        logfacility local0
+        node primary secondary
+        nice_failback on
+        quorum_server foo
+        env A=1
+        keepalive 3 2
+        """;
     Map<String, String> parameters =
         assertAccepted(TestConfig.validate(text, TestConfig.AUTHKEYS, "")).parameters();
 
@@ -138,15 +138,15 @@ class HaCfTest {
   void eachMediumTypeKeepsThePortOfItsFirstLine() {
     String text =
         """
-                logfile /x
-                udpport 700
-                bcast eth0
-                udpport 800
-                bcast eth1
-                ucast eth0 198.51.100.6
-                node primary
-                auto_failback on
-                """;
+        logfile /x
+        udpport 700
+        bcast eth0
+        udpport 800
+        bcast eth1
+        ucast eth0 198.51.100.6
+        node primary
+        auto_failback on
+        """;
     ConfigResult result = TestConfig.validate(text, TestConfig.AUTHKEYS, "");
 
     List<MediumConfig> media = assertAccepted(result).media();
@@ -230,11 +230,11 @@ class HaCfTest {
     AddressRules usual = assertAccepted(haCfWith("")).addressRules();
     String lines =
         """
-                address_probe 0.5
-                address_conflict take
-                announce_refresh off
-                dual_stack any
-                """;
+        address_probe 0.5
+        address_conflict take
+        announce_refresh off
+        dual_stack any
+        """;
     AddressRules changed = assertAccepted(haCfWith(lines)).addressRules();
 
     assertEquals(

@@ -48,13 +48,13 @@ class HealthDirectiveParserTest {
     HealthConfig config =
         healthConfig(
             """
-                        track_process nginx nodes=secondary quorum=3
-                        track_process nginx nodes=secondary, PRIMARY quorum=2
-                        track_script db nodes=secondary user=absent /opt/absent
-                        track_interface absent0 nodes=secondary
-                        track_file /run/bad nodes=secondary
-                        notify_backup nodes=secondary /opt/absent
-                        """);
+            track_process nginx nodes=secondary quorum=3
+            track_process nginx nodes=secondary, PRIMARY quorum=2
+            track_script db nodes=secondary user=absent /opt/absent
+            track_interface absent0 nodes=secondary
+            track_file /run/bad nodes=secondary
+            notify_backup nodes=secondary /opt/absent
+            """);
 
     assertEquals(healthConfig("track_process nginx quorum=2\n").watches(), config.watches());
     assertEquals(List.of(new CheckName("nginx")), config.nodeSpecificChecks());
@@ -113,11 +113,11 @@ class HealthDirectiveParserTest {
   void witnessNeedsNoProgramOfAMonitor() {
     String haCf =
         """
-                bcast eth0
-                node secondary third
-                witness primary
-                monitor httpd command=/opt/absent
-                """;
+        bcast eth0
+        node secondary third
+        witness primary
+        monitor httpd command=/opt/absent
+        """;
 
     Configuration witness =
         assertAccepted(
@@ -142,10 +142,10 @@ class HealthDirectiveParserTest {
   void trackInterfaceProcessAndFileDirectivesAreParsed() {
     String lines =
         """
-                track_interface eth0, eth1 weight=-10
-                track_process nginx quorum=2
-                track_file /run/unfit interval=500ms
-                """;
+        track_interface eth0, eth1 weight=-10
+        track_process nginx quorum=2
+        track_file /run/unfit interval=500ms
+        """;
 
     assertEquals(
         List.of(
@@ -170,9 +170,9 @@ class HealthDirectiveParserTest {
   void notifyDirectivesAreParsed() {
     String lines =
         """
-                notify /bin/true
-                notify_master group=httpd user=nobody timeout=5s /bin/true web
-                """;
+        notify /bin/true
+        notify_master group=httpd user=nobody timeout=5s /bin/true web
+        """;
 
     assertEquals(
         List.of(

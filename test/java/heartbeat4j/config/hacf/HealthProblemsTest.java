@@ -95,10 +95,9 @@ class HealthProblemsTest {
             "track_script chk groups=\"httpd 198.51.100.50\" interval=5s pidof nginx",
             "track_script chk weight=0 interval=5s groups=httpd \"pidof nginx\"",
             "track_script chk interval=5s groups=httpd 'pidof nginx'  # nginx")
-        .map(
-            line ->
-                DynamicTest.dynamicTest(
-                    line, () -> assertEquals(healthConfig(canonical), healthConfig(line))));
+        .map(line ->
+            DynamicTest.dynamicTest(
+                line, () -> assertEquals(healthConfig(canonical), healthConfig(line))));
   }
 
   private static HealthConfig healthConfig(String line) {

@@ -68,16 +68,16 @@ class ResourceTimeoutParserTest {
       delimiter = '|',
       textBlock =
           """
-            Delay                  | expected one group or resource with start=, stop= or both
-            start=1m               | expected one group or resource with start=, stop= or both
-            Delay 10m              | write for example "resource_timeout mysql start=10m stop=2m"
-            Delay start=0          | start=0 is out of range (100ms to 24h)
-            Delay stop=soon        | stop=soon is not a time; write 500ms, 5s or 2m
-            Delay stop=2 minutes   | write "stop=2m" without spaces
-            Delay strat=1m         | unknown option "strat=", did you mean "start="?
-            Delai start=1m | is not a group or resource in haresources, did you mean "Delay"?
-            httpd start=1m         | "httpd" occurs 2 times in haresources; name one of its groups
-            """)
+          Delay                  | expected one group or resource with start=, stop= or both
+          start=1m               | expected one group or resource with start=, stop= or both
+          Delay 10m              | write for example "resource_timeout mysql start=10m stop=2m"
+          Delay start=0          | start=0 is out of range (100ms to 24h)
+          Delay stop=soon        | stop=soon is not a time; write 500ms, 5s or 2m
+          Delay stop=2 minutes   | write "stop=2m" without spaces
+          Delay strat=1m         | unknown option "strat=", did you mean "start="?
+          Delai start=1m | is not a group or resource in haresources, did you mean "Delay"?
+          httpd start=1m         | "httpd" occurs 2 times in haresources; name one of its groups
+          """)
   void aWrongLineIsRejectedWithCauseAndFix(String arguments, String expected) {
     List<String> errors = TestConfig.errors(check("resource_timeout " + arguments));
 

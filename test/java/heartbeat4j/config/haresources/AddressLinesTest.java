@@ -52,12 +52,12 @@ class AddressLinesTest {
   void duplicateAddressIsReportedInAnyNotation() {
     String text =
         """
-                primary 198.51.100.50/24/eth0
-                secondary IPaddr2::198.51.100.50
-                primary IPv6addr::fd00:cf:0:0:0:0:0:50/64
-                secondary IPv6addr::FD00:00cf:0:0:0:0:0:0050
-                primary httpd 198.51.100.51 198.51.100.51/24
-                """;
+        primary 198.51.100.50/24/eth0
+        secondary IPaddr2::198.51.100.50
+        primary IPv6addr::fd00:cf:0:0:0:0:0:50/64
+        secondary IPv6addr::FD00:00cf:0:0:0:0:0:0050
+        primary httpd 198.51.100.51 198.51.100.51/24
+        """;
 
     assertEquals(
         List.of(

@@ -18,10 +18,9 @@ class DirectiveTest {
   @TestFactory
   Stream<DynamicTest> parserRecognizesEveryDirective() {
     return Directive.all().stream()
-        .map(
-            directive ->
-                DynamicTest.dynamicTest(
-                    directive.keyword(), () -> assertIsKnown(directive.keyword() + " a b c d e")));
+        .map(directive ->
+            DynamicTest.dynamicTest(
+                directive.keyword(), () -> assertIsKnown(directive.keyword() + " a b c d e")));
   }
 
   private static void assertIsKnown(String line) {

@@ -25,71 +25,71 @@ class MaskerTest {
   /** Each row has a format and a line, in which "%%" stands for the secret. */
   private static final String PLACES =
       """
-            AUTHKEYS 1 sha1 %%
-            AUTHKEYS 2 sha256 %% # current
-            AUTHKEYS #1 sha1 %%
-            AUTHKEYS ## 1 md5 %% # former
-            AUTHKEYS 1 %%
-            AUTHKEYS 1 shaa %%
-            AUTHKEYS %%
-            AUTHKEYS auth %%
-            AUTHKEYS auth 1 sha1 %%
-            HA_CF stonith_host bob external/ipmi alice 192.0.2.61 admin %% lanplus
-            HA_CF #stonith_host * baytech 192.0.2.3 admin %%
-            HA_CF stonith_hots bob external/ipmi alice %%
-            HA_CF stonith_host bob external/ipmi hostname=alice passwd=%%
-            HA_CF fence_agent bob fence_ipmilan ip=192.0.2.61 password=%% lanplus=1
-            HA_CF fence_agent bob fence_apc_snmp community=%%
-            HA_CF fence_agent bob fence_ipmilan pasword=%%
-            HA_CF fence_agent bob fence_ipmilan -p %%
-            HA_CF # fence_agent bob fence_ipmilan password=%%
-            HA_CF    password=%%
-            HA_CF    admin %% lanplus
-            HA_CF fence_command /usr/local/sbin/fence %%
-            HA_CF track_script db interval=2s mysqladmin -p%% ping
-            HA_CF track_script db interval=2s "redis-cli -a %% ping"
-            HA_CF track_script db env PGPASSWORD=%% psql
-            HA_CF track_script db sh -c 'check --password %% | grep ok'
-            HA_CF monitor nginx url=http://bob:%%@localhost/health
-            HA_CF monitor nginx interval=2s url=http://localhost/health?k=%%
-            HA_CF monitor mysql command="mysqladmin -p%% ping" user=nobody
-            HA_CF monitor redis command='redis-cli -a %% ping'
-            HA_CF monitor db command=check %%
-            HA_CF track_script web curl -u bob:%% localhost
-            HA_CF track_script web curl https://bob:%%@example.org/
-            HA_CF notify curl -H "Authorization: Bearer %%" example.org
-            HA_CF notify curl -H 'X-Api-Key: %%' example.org
-            HA_CF notify_fault curl 'https://example.org/send?k=%%'
-            HA_CF notify_master /usr/local/bin/page %%
-            HA_CF respawn root /usr/bin/agent --login=%%
-            HA_CF failfast root /usr/bin/agent '%%'
-            HA_CF env DB=%%
-            HA_CF metrics bob:%%@127.0.0.1:9694
-            HARESOURCES alice 192.0.2.1 Db::main::%% nginx
-            HARESOURCES alice db::%%
-            HARESOURCES alice Db::password=%%
-            HARESOURCES alice Filesystem:://nas/a::/srv::cifs::user=bob,pass=%%,vers=3
-            HARESOURCES alice Filesystem:://nas/a::/srv::cifs::user=bob%%%
-            LOAD_BALANCER     passwd = "%%"
-            LOAD_BALANCER     secret="%%"
-            LOAD_BALANCER #   passwd = "%%"
-            LOAD_BALANCER     passwd "%%"
-            LOAD_BALANCER     paswd = "%%"
-            LOAD_BALANCER     passwd = "%%
-            LOAD_BALANCER     request = "/health?auth=%%"
-            LOAD_BALANCER     request = "AUTH %%\\r\\nPING"
-            LOAD_BALANCER     request = "GET /\\r\\nAuthorization: Basic %%\\r\\n"
-            LOAD_BALANCER     real = 192.0.2.7:80 masq 1 "http://a:%%@web/", "ok"
-            LOAD_BALANCER     checkcommand = /usr/local/sbin/check %%
-            LOAD_BALANCER callback = "/usr/local/sbin/sync %%"
-            ASSIGNMENTS token = %%
-            ASSIGNMENTS export OCF_RESKEY_monitor_password='%%'
-            ASSIGNMENTS credit="%%" # the account
-            ASSIGNMENTS conninfo="host=db password=%% user=a"
-            ASSIGNMENTS %%
-            STONITH bob 192.0.2.61 admin %% lanplus
-            SECRET %%
-            """;
+      AUTHKEYS 1 sha1 %%
+      AUTHKEYS 2 sha256 %% # current
+      AUTHKEYS #1 sha1 %%
+      AUTHKEYS ## 1 md5 %% # former
+      AUTHKEYS 1 %%
+      AUTHKEYS 1 shaa %%
+      AUTHKEYS %%
+      AUTHKEYS auth %%
+      AUTHKEYS auth 1 sha1 %%
+      HA_CF stonith_host bob external/ipmi alice 192.0.2.61 admin %% lanplus
+      HA_CF #stonith_host * baytech 192.0.2.3 admin %%
+      HA_CF stonith_hots bob external/ipmi alice %%
+      HA_CF stonith_host bob external/ipmi hostname=alice passwd=%%
+      HA_CF fence_agent bob fence_ipmilan ip=192.0.2.61 password=%% lanplus=1
+      HA_CF fence_agent bob fence_apc_snmp community=%%
+      HA_CF fence_agent bob fence_ipmilan pasword=%%
+      HA_CF fence_agent bob fence_ipmilan -p %%
+      HA_CF # fence_agent bob fence_ipmilan password=%%
+      HA_CF    password=%%
+      HA_CF    admin %% lanplus
+      HA_CF fence_command /usr/local/sbin/fence %%
+      HA_CF track_script db interval=2s mysqladmin -p%% ping
+      HA_CF track_script db interval=2s "redis-cli -a %% ping"
+      HA_CF track_script db env PGPASSWORD=%% psql
+      HA_CF track_script db sh -c 'check --password %% | grep ok'
+      HA_CF monitor nginx url=http://bob:%%@localhost/health
+      HA_CF monitor nginx interval=2s url=http://localhost/health?k=%%
+      HA_CF monitor mysql command="mysqladmin -p%% ping" user=nobody
+      HA_CF monitor redis command='redis-cli -a %% ping'
+      HA_CF monitor db command=check %%
+      HA_CF track_script web curl -u bob:%% localhost
+      HA_CF track_script web curl https://bob:%%@example.org/
+      HA_CF notify curl -H "Authorization: Bearer %%" example.org
+      HA_CF notify curl -H 'X-Api-Key: %%' example.org
+      HA_CF notify_fault curl 'https://example.org/send?k=%%'
+      HA_CF notify_master /usr/local/bin/page %%
+      HA_CF respawn root /usr/bin/agent --login=%%
+      HA_CF failfast root /usr/bin/agent '%%'
+      HA_CF env DB=%%
+      HA_CF metrics bob:%%@127.0.0.1:9694
+      HARESOURCES alice 192.0.2.1 Db::main::%% nginx
+      HARESOURCES alice db::%%
+      HARESOURCES alice Db::password=%%
+      HARESOURCES alice Filesystem:://nas/a::/srv::cifs::user=bob,pass=%%,vers=3
+      HARESOURCES alice Filesystem:://nas/a::/srv::cifs::user=bob%%%
+      LOAD_BALANCER     passwd = "%%"
+      LOAD_BALANCER     secret="%%"
+      LOAD_BALANCER #   passwd = "%%"
+      LOAD_BALANCER     passwd "%%"
+      LOAD_BALANCER     paswd = "%%"
+      LOAD_BALANCER     passwd = "%%
+      LOAD_BALANCER     request = "/health?auth=%%"
+      LOAD_BALANCER     request = "AUTH %%\\r\\nPING"
+      LOAD_BALANCER     request = "GET /\\r\\nAuthorization: Basic %%\\r\\n"
+      LOAD_BALANCER     real = 192.0.2.7:80 masq 1 "http://a:%%@web/", "ok"
+      LOAD_BALANCER     checkcommand = /usr/local/sbin/check %%
+      LOAD_BALANCER callback = "/usr/local/sbin/sync %%"
+      ASSIGNMENTS token = %%
+      ASSIGNMENTS export OCF_RESKEY_monitor_password='%%'
+      ASSIGNMENTS credit="%%" # the account
+      ASSIGNMENTS conninfo="host=db password=%% user=a"
+      ASSIGNMENTS %%
+      STONITH bob 192.0.2.61 admin %% lanplus
+      SECRET %%
+      """;
 
   private final Masker masker = newMasker();
 

@@ -26,15 +26,15 @@ class AgentMetadataTest {
   void aParameterIsRequiredUnlessItHasADefaultOrIsDeprecated() {
     String xml =
         """
-                <?xml version="1.0"?>
-                <!DOCTYPE resource-agent SYSTEM "ra-api-1.dtd">
-                <resource-agent name="thing"><parameters>
-                <parameter name="a" required="1"><content type="string" default=""/></parameter>
-                <parameter name="b" required="1"><content type="string" default="x"/></parameter>
-                <parameter name="c" required="1"><deprecated/></parameter>
-                <parameter name="d"/>
-                </parameters><actions><action name="start"/></actions></resource-agent>
-                """;
+        <?xml version="1.0"?>
+        <!DOCTYPE resource-agent SYSTEM "ra-api-1.dtd">
+        <resource-agent name="thing"><parameters>
+        <parameter name="a" required="1"><content type="string" default=""/></parameter>
+        <parameter name="b" required="1"><content type="string" default="x"/></parameter>
+        <parameter name="c" required="1"><deprecated/></parameter>
+        <parameter name="d"/>
+        </parameters><actions><action name="start"/></actions></resource-agent>
+        """;
 
     assertEquals(
         List.of(

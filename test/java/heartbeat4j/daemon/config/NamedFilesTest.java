@@ -19,10 +19,10 @@ class NamedFilesTest {
     Files.writeString(
         directory.resolve("ha.cf"),
         """
-                monitor db interval=2s command="DIR/check-db -q" fall=3
-                monitor web command=DIR/check-web
-                #monitor mail command=DIR/unused
-                """
+        monitor db interval=2s command="DIR/check-db -q" fall=3
+        monitor web command=DIR/check-web
+        #monitor mail command=DIR/unused
+        """
             .replace("DIR", directory.toString()));
 
     assertEquals(

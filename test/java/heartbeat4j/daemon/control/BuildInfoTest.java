@@ -16,15 +16,15 @@ import org.junit.jupiter.api.io.TempDir;
 class BuildInfoTest {
   private static final String CREATE_REPOSITORY =
       """
-            mkdir -p clone/src/build
-            cp "$BUILD/build-info.sh" "$BUILD/.gitattributes" clone/src/build
-            cd clone
-            echo original >pom.xml
-            git init -q -b main
-            git add .
-            git -c user.name=test -c user.email=test@example.org commit -q -m first
-            git rev-parse HEAD
-            """;
+      mkdir -p clone/src/build
+      cp "$BUILD/build-info.sh" "$BUILD/.gitattributes" clone/src/build
+      cd clone
+      echo original >pom.xml
+      git init -q -b main
+      git add .
+      git -c user.name=test -c user.email=test@example.org commit -q -m first
+      git rev-parse HEAD
+      """;
 
   @TempDir Path directory;
   private String commit;
@@ -58,11 +58,11 @@ class BuildInfoTest {
   void worktreeAndArchiveNameTheirOwnCommit() throws Exception {
     shell(
         """
-                cd clone
-                git worktree add -q --detach ../worktree
-                git archive --prefix=archive/ HEAD | tar -x
-                git -c user.name=test -c user.email=test@example.org commit -q --allow-empty -m next
-                """);
+        cd clone
+        git worktree add -q --detach ../worktree
+        git archive --prefix=archive/ HEAD | tar -x
+        git -c user.name=test -c user.email=test@example.org commit -q --allow-empty -m next
+        """);
 
     assertEquals("release, commit " + commit, build("worktree", "release"));
     assertEquals("release, commit " + commit, build("clone/archive", "release"));

@@ -136,12 +136,12 @@ class FenceAgentTest {
   void theCauseIsReportedInsteadOfTheUsageHint() throws Exception {
     String script =
         """
-                exec >&2
-                echo "DeprecationWarning: 'pipes' is deprecated"
-                echo "2026-01-01 10:00:00,123 ERROR: Failed: no such plug"
-                echo "2026-01-01 10:00:00,124 ERROR: Please use '-h' for usage"
-                exit 1
-                """;
+        exec >&2
+        echo "DeprecationWarning: 'pipes' is deprecated"
+        echo "2026-01-01 10:00:00,123 ERROR: Failed: no such plug"
+        echo "2026-01-01 10:00:00,124 ERROR: Please use '-h' for usage"
+        exit 1
+        """;
 
     assertEquals(
         directory + "/agent exited with code 1: " + ScriptText.mark("Failed: no such plug"),

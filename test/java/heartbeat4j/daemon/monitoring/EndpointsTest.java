@@ -418,11 +418,9 @@ class EndpointsTest {
   void timelinesAreBoundedRedactedAndEscaped() throws IOException, InterruptedException {
     daemon.failovers =
         IntStream.range(0, 100)
-            .mapToObj(
-                i ->
-                    failover(
-                        i == 99 ? "IPaddr::192.0.2.9::hunter" : "<b>::hunter",
-                        Failover.Result.FAILED))
+            .mapToObj(i ->
+                failover(
+                    i == 99 ? "IPaddr::192.0.2.9::hunter" : "<b>::hunter", Failover.Result.FAILED))
             .toList();
 
     String page = body("/");

@@ -106,17 +106,16 @@ class ReplicationManagerTest {
 
   /** Lets time pass, with bob as the second voter. */
   private void runUntil(BooleanSupplier fact) throws InterruptedException {
-    host.runUntil(
-        () -> {
-          manager.observe(host);
-          if (bobAnswers) {
-            List<ReplicationMessage> sent = List.copyOf(host.sent);
-            host.sent.clear();
-            sent.forEach(this::answerAsBob);
-          }
-          host.advance(Duration.ofMillis(5));
-          return fact.getAsBoolean();
-        });
+    host.runUntil(() -> {
+      manager.observe(host);
+      if (bobAnswers) {
+        List<ReplicationMessage> sent = List.copyOf(host.sent);
+        host.sent.clear();
+        sent.forEach(this::answerAsBob);
+      }
+      host.advance(Duration.ofMillis(5));
+      return fact.getAsBoolean();
+    });
   }
 
   private void answerAsBob(ReplicationMessage message) {

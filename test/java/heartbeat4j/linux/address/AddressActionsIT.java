@@ -27,12 +27,12 @@ class AddressActionsIT extends ScriptNetwork {
   /** Prints the network state that must be equal after both implementations. */
   private static final String DUMP_NETWORK =
       """
-            for what in "-4 addr" "-6 addr" "-4 route" "-6 route" "link"; do
-                ip -n "$0" -o $what show
-            done
-            ip -n "$0" -o -4 route show table local
-            ip netns exec "$0" sysctl net.ipv4.conf.eth0.promote_secondaries
-            """;
+      for what in "-4 addr" "-6 addr" "-4 route" "-6 route" "link"; do
+          ip -n "$0" -o $what show
+      done
+      ip -n "$0" -o -4 route show table local
+      ip netns exec "$0" sysctl net.ipv4.conf.eth0.promote_secondaries
+      """;
 
   @BeforeEach
   void disableAnnouncements() {

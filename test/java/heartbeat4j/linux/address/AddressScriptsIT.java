@@ -171,14 +171,13 @@ class AddressScriptsIT extends ScriptNetwork {
   private void makeDuplicate() throws Exception {
     ip("-n", namespace, "addr", "add", "2001:db8::10/64", "dev", "eth1", "nodad");
     ip("-n", namespace, "addr", "add", "2001:db8::10/64", "dev", "eth0");
-    ScriptRunnerTest.await(
-        () -> {
-          try {
-            return listAddresses("-6").contains("dadfailed");
-          } catch (Exception e) {
-            throw new AssertionError(e);
-          }
-        });
+    ScriptRunnerTest.await(() -> {
+      try {
+        return listAddresses("-6").contains("dadfailed");
+      } catch (Exception e) {
+        throw new AssertionError(e);
+      }
+    });
   }
 
   @Test

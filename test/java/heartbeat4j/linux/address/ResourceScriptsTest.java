@@ -32,16 +32,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ResourceScriptsTest {
   private static final String AGENT =
       """
-            state=%s/agent.state
-            echo "$1 $OCF_RESOURCE_PROVIDER $OCF_RESOURCE_TYPE $OCF_RESOURCE_INSTANCE \
-            $OCF_ROOT $OCF_RESKEY_device $OCF_RESKEY_other" >>%s/agent.log
-            case $1 in
-                start) touch "$state" ;;
-                stop) rm -f "$state" ;;
-                monitor) echo chatter; [ -e "$state" ] || exit 7 ;;
-                *) exit 3 ;;
-            esac
-            """;
+      state=%s/agent.state
+      echo "$1 $OCF_RESOURCE_PROVIDER $OCF_RESOURCE_TYPE $OCF_RESOURCE_INSTANCE \
+      $OCF_ROOT $OCF_RESKEY_device $OCF_RESKEY_other" >>%s/agent.log
+      case $1 in
+          start) touch "$state" ;;
+          stop) rm -f "$state" ;;
+          monitor) echo chatter; [ -e "$state" ] || exit 7 ;;
+          *) exit 3 ;;
+      esac
+      """;
 
   @TempDir Path directory;
 

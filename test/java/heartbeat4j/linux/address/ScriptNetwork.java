@@ -46,14 +46,14 @@ abstract class ScriptNetwork {
       // removed.
       String end =
           """
-                    tries=0
-                    while pids=$(ip netns pids "$0") && [ -n "$pids" ] && [ $tries -lt 200 ]; do
-                        kill -9 $pids
-                        tries=$((tries + 1))
-                        sleep 0.05
-                    done
-                    ip netns delete "$0"
-                    """;
+          tries=0
+          while pids=$(ip netns pids "$0") && [ -n "$pids" ] && [ $tries -lt 200 ]; do
+              kill -9 $pids
+              tries=$((tries + 1))
+              sleep 0.05
+          done
+          ip netns delete "$0"
+          """;
       ScriptCall.run(directory, Map.of(), List.of("sh", "-c", end, namespace));
     }
   }
@@ -61,11 +61,10 @@ abstract class ScriptNetwork {
   /** Queries a snapshot of the namespace that includes the routes to the destination. */
   <T> T inNetwork(AddressResource destination, Function<NetworkSnapshot, T> query)
       throws Exception {
-    return inNetwork(
-        netlink -> {
-          NetworkSnapshot view = NetworkSnapshot.read(netlink);
-          return query.apply(view.withRoutes(netlink, List.of(destination)));
-        });
+    return inNetwork(netlink -> {
+      NetworkSnapshot view = NetworkSnapshot.read(netlink);
+      return query.apply(view.withRoutes(netlink, List.of(destination)));
+    });
   }
 
   /** Code that uses a netlink socket inside the namespace. */

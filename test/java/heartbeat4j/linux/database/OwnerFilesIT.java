@@ -37,9 +37,8 @@ class OwnerFilesIT extends ServerPair {
     for (String create : SPECIAL_FILES) {
       shell(create.formatted(include));
 
-      alice.await(
-          it ->
-              it.activity() == Activity.READY && it.readiness().toString().contains("" + include));
+      alice.await(it ->
+          it.activity() == Activity.READY && it.readiness().toString().contains("" + include));
       assertContains("" + include, alice.failure(new Require(Requirement.NOBODY)));
       alice.done(new Stop());
       assertContains("" + include, alice.failure(new Start()));

@@ -500,10 +500,8 @@ class PostgresqlDriverIT {
       state
           .primary()
           .flatMap(it -> it.sessionOf(replica.name))
-          .ifPresent(
-              it ->
-                  replica.expectLogToReach(
-                      new LogPosition(state.logEnd().timeline(), it.replayed())));
+          .ifPresent(it ->
+              replica.expectLogToReach(new LogPosition(state.logEnd().timeline(), it.replayed())));
       replica.inspect();
       primary.expectLogToReach(replica.secured());
     } while (ClusterProcesses.pause(start, duration));

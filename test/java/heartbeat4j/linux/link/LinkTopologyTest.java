@@ -22,31 +22,31 @@ class LinkTopologyTest {
       delimiter = '|',
       textBlock =
           """
-                    ucast, shared file | eth1,10.0.0.1/24,10.0.0.2 | eth1,10.0.0.2/24,10.0.0.1 \
-                    | eth1 | bob | alice | ''
-                    ucast, own file | eth1,10.0.0.1/24,10.0.0.2 | eth1,10.0.0.2/24,10.0.0.1 \
-                    | '' | bob | alice | ''
-                    ucast, other network | eth1,10.0.0.1/24,10.0.0.2 | eth1,10.0.0.2/24,10.0.0.1 \
-                    | eth1,10.9.0.3/24,10.0.0.1,10.0.0.2 | bob | alice | ''
-                    ucast, routed | eth1,10.1.0.1/24,10.2.0.2,10.3.0.3 \
-                    | eth1,10.2.0.2/24,10.1.0.1,10.3.0.3 | eth1,10.3.0.3/24,10.1.0.1,10.2.0.2 \
-                    | bob carol | alice carol | alice bob
-                    ucast, witness lost its address | eth1,10.0.0.1/24,10.0.0.2,10.0.0.3 \
-                    | eth1,10.0.0.2/24,10.0.0.1,10.0.0.3 | eth1 | bob carol | alice carol | ''
-                    ucast, node lost its address | eth1,10.0.0.1/24,10.0.0.2 | eth1 | eth1 \
-                    | bob | alice | ''
-                    bcast cable | eth1,10.0.0.1/24 | enp2,10.0.0.2/24 | eth1 | bob | alice | ''
-                    bcast, other network | eth1,10.0.0.1/24 | eth1,10.0.0.2/24 | eth1,10.9.0.3/24 \
-                    | bob | alice | ''
-                    bcast switch | eth1,10.0.0.1/24 | eth1,10.0.0.2/24 | eth1,10.0.0.3/24 \
-                    | bob carol | alice carol | alice bob
-                    no addresses | eth1 | eth1 | eth1 | bob | alice | ''
-                    routed mcast | eth1,239.0.0.1/32,10.1.0.1/24 | eth1,239.0.0.1/32,10.2.0.2/24 \
-                    | eth1,239.0.0.1/32,10.3.0.3/24 | bob carol | alice carol | alice bob
-                    link-local | eth1,fe80::1/64 | eth1,fe80::2/64 | eth2,fe80::3/64 \
-                    | bob | alice | ''
-                    serial | /dev/ttyS0 | /dev/ttyS1 | /dev/ttyS0 | bob | alice | ''
-                    """)
+          ucast, shared file | eth1,10.0.0.1/24,10.0.0.2 | eth1,10.0.0.2/24,10.0.0.1 \
+          | eth1 | bob | alice | ''
+          ucast, own file | eth1,10.0.0.1/24,10.0.0.2 | eth1,10.0.0.2/24,10.0.0.1 \
+          | '' | bob | alice | ''
+          ucast, other network | eth1,10.0.0.1/24,10.0.0.2 | eth1,10.0.0.2/24,10.0.0.1 \
+          | eth1,10.9.0.3/24,10.0.0.1,10.0.0.2 | bob | alice | ''
+          ucast, routed | eth1,10.1.0.1/24,10.2.0.2,10.3.0.3 \
+          | eth1,10.2.0.2/24,10.1.0.1,10.3.0.3 | eth1,10.3.0.3/24,10.1.0.1,10.2.0.2 \
+          | bob carol | alice carol | alice bob
+          ucast, witness lost its address | eth1,10.0.0.1/24,10.0.0.2,10.0.0.3 \
+          | eth1,10.0.0.2/24,10.0.0.1,10.0.0.3 | eth1 | bob carol | alice carol | ''
+          ucast, node lost its address | eth1,10.0.0.1/24,10.0.0.2 | eth1 | eth1 \
+          | bob | alice | ''
+          bcast cable | eth1,10.0.0.1/24 | enp2,10.0.0.2/24 | eth1 | bob | alice | ''
+          bcast, other network | eth1,10.0.0.1/24 | eth1,10.0.0.2/24 | eth1,10.9.0.3/24 \
+          | bob | alice | ''
+          bcast switch | eth1,10.0.0.1/24 | eth1,10.0.0.2/24 | eth1,10.0.0.3/24 \
+          | bob carol | alice carol | alice bob
+          no addresses | eth1 | eth1 | eth1 | bob | alice | ''
+          routed mcast | eth1,239.0.0.1/32,10.1.0.1/24 | eth1,239.0.0.1/32,10.2.0.2/24 \
+          | eth1,239.0.0.1/32,10.3.0.3/24 | bob carol | alice carol | alice bob
+          link-local | eth1,fe80::1/64 | eth1,fe80::2/64 | eth2,fe80::3/64 \
+          | bob | alice | ''
+          serial | /dev/ttyS0 | /dev/ttyS1 | /dev/ttyS0 | bob | alice | ''
+          """)
   void linkIsExpectedToReachTheMembersThatItConnects(
       String name,
       String alice,

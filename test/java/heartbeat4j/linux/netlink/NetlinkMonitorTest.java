@@ -19,13 +19,12 @@ class NetlinkMonitorTest {
     BlockingQueue<NetworkEvent> events = new LinkedBlockingQueue<>();
     AtomicBoolean failOnce = new AtomicBoolean(true);
     NetlinkMonitor monitor =
-        NetlinkMonitor.start(
-            event -> {
-              events.add(event);
-              if (failOnce.getAndSet(false)) {
-                throw new IllegalStateException("a mistake");
-              }
-            });
+        NetlinkMonitor.start(event -> {
+          events.add(event);
+          if (failOnce.getAndSet(false)) {
+            throw new IllegalStateException("a mistake");
+          }
+        });
     try (monitor) {
       assertNotNull(events.poll(SECONDS_MAX, TimeUnit.SECONDS));
 

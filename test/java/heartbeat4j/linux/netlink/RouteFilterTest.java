@@ -74,13 +74,12 @@ class RouteFilterTest {
   void fullRoutingTableIsReducedToOneRoutePerGateway() {
     List<Route> kept = new ArrayList<>();
     IntStream.range(0, 300_000)
-        .mapToObj(
-            i ->
-                route(
-                    "%d.%d.%d.0".formatted(11 + i / 65_536, i / 256 % 256, i % 256),
-                    24,
-                    ETH0 + i % 2,
-                    "10.0.0." + (1 + i % 4)))
+        .mapToObj(i ->
+            route(
+                "%d.%d.%d.0".formatted(11 + i / 65_536, i / 256 % 256, i % 256),
+                24,
+                ETH0 + i % 2,
+                "10.0.0." + (1 + i % 4)))
         .map(filter::decodeIfRelevant)
         .flatMap(Optional::stream)
         .forEach(kept::add);

@@ -23,17 +23,17 @@ class TrackedConnectionsIT {
 
   private static final String NETWORK =
       """
-            ip link set lo up
-            nft 'table inet own {
-              chain output {
-                type filter hook output priority 0
-                tcp dport 9001 ct mark set %d
-                tcp dport 9002 ct mark set %d
-              }
-            }'
-            echo ready
-            exec sleep 600
-            """;
+      ip link set lo up
+      nft 'table inet own {
+        chain output {
+          type filter hook output priority 0
+          tcp dport 9001 ct mark set %d
+          tcp dport 9002 ct mark set %d
+        }
+      }'
+      echo ready
+      exec sleep 600
+      """;
 
   @Test
   void connectionsAreCountedAndDeletedByMark() throws Exception {

@@ -145,11 +145,10 @@ class HookRunnerTest {
     assertInstanceOf(HookRunner.Answer.Refused.class, handlers.queueHook("hang", Map::of));
     for (int i = 0; i < 3; i++) {
       int jobs = i;
-      ScriptRunnerTest.await(
-          () -> {
-            runner.killAll();
-            return reports.size() > jobs;
-          });
+      ScriptRunnerTest.await(() -> {
+        runner.killAll();
+        return reports.size() > jobs;
+      });
     }
   }
 

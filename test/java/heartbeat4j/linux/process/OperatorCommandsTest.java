@@ -124,13 +124,14 @@ class OperatorCommandsTest {
     String script =
         script(
             """
-                        rm -f %1$s/outside
-                        sleep 100000 & echo $! >%1$s/inside
-                        setsid sh -c 'echo $$ >%1$s/outside; exec sleep 100000' &
-                        while [ ! -s %1$s/outside ]; do sleep 0.01; done
-                        echo waiting for nothing >&2
-                        echo $$ >%1$s/leader
-                        wait"""
+            rm -f %1$s/outside
+            sleep 100000 & echo $! >%1$s/inside
+            setsid sh -c 'echo $$ >%1$s/outside; exec sleep 100000' &
+            while [ ! -s %1$s/outside ]; do sleep 0.01; done
+            echo waiting for nothing >&2
+            echo $$ >%1$s/leader
+            wait\
+            """
                 .formatted(directory));
 
     ScriptResult result = repeatUntil(() -> run(ME, script, SHORT), _ -> pid("leader") > 0);
@@ -199,10 +200,8 @@ class OperatorCommandsTest {
     String script = script("echo $$ >pid; exec sleep 100000");
     CompletableFuture<InterruptedException> ended = new CompletableFuture<>();
     Thread waiting =
-        Thread.startVirtualThread(
-            () ->
-                ended.complete(
-                    assertThrows(InterruptedException.class, () -> run(ME, script, LONG))));
+        Thread.startVirtualThread(() ->
+            ended.complete(assertThrows(InterruptedException.class, () -> run(ME, script, LONG))));
     await("it runs", () -> pid("pid") > 0);
 
     waiting.interrupt();

@@ -161,10 +161,9 @@ class RespawnedProgramsTest {
 
   private long countProgramsWithChildren() {
     return programs.programStates().stream()
-        .filter(
-            v ->
-                v.state() instanceof State.Running r
-                    && ProcessHandle.of(r.pid()).map(p -> p.children().count()).orElse(0L) > 0)
+        .filter(v ->
+            v.state() instanceof State.Running r
+                && ProcessHandle.of(r.pid()).map(p -> p.children().count()).orElse(0L) > 0)
         .count();
   }
 

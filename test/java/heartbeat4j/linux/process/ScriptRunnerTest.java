@@ -435,9 +435,10 @@ public class ScriptRunnerTest {
     ScriptResult result =
         run(
             """
-                        head -c 30000000 /dev/zero | tr '\\0' x
-                        while [ "$(stat -Lc %%s /proc/$$/fd/1)" -ge %d ]; do sleep 0.05; done
-                        echo; echo the end"""
+            head -c 30000000 /dev/zero | tr '\\0' x
+            while [ "$(stat -Lc %%s /proc/$$/fd/1)" -ge %d ]; do sleep 0.05; done
+            echo; echo the end\
+            """
                 .formatted(OutputFile.FILE_BYTES_MAX));
 
     assertTrue(result.succeeded());

@@ -13,12 +13,11 @@ public final class ThreadShortage implements AutoCloseable {
   /** Refuses the threads whose names start with one of the prefixes; "" refuses all. */
   public static ThreadShortage of(String... prefixes) {
     ThreadShortage shortage = new ThreadShortage();
-    Threads.refuse(
-        name -> {
-          boolean refused = List.of(prefixes).stream().anyMatch(name::startsWith);
-          shortage.refusals.release(refused ? 1 : 0);
-          return refused;
-        });
+    Threads.refuse(name -> {
+      boolean refused = List.of(prefixes).stream().anyMatch(name::startsWith);
+      shortage.refusals.release(refused ? 1 : 0);
+      return refused;
+    });
     return shortage;
   }
 

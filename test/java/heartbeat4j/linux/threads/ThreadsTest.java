@@ -59,11 +59,10 @@ class ThreadsTest {
     try (WorkerPool pool = Threads.pool(reportingThreads, 3)) {
       try (ThreadShortage _ = ThreadShortage.of("sample")) {
         for (int i = 0; i < 3; i++) {
-          pool.execute(
-              () -> {
-                running.countDown();
-                end.join();
-              });
+          pool.execute(() -> {
+            running.countDown();
+            end.join();
+          });
         }
       }
 

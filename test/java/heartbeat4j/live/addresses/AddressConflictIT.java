@@ -130,13 +130,13 @@ class AddressConflictIT {
   /** Like third-party scripts, it leaves duplicate address detection to the kernel. */
   private static final String DAD_SCRIPT =
       """
-            #!/bin/sh
-            case $3 in
-                start) ip -6 addr add 2001:db8::100/64 dev eth0 ;;
-                stop) ip -6 addr del 2001:db8::100/64 dev eth0 2>/dev/null; exit 0 ;;
-                status) [ -n "$(ip -6 addr show to 2001:db8::100)" ] && echo running || echo stopped
-            esac
-            """;
+      #!/bin/sh
+      case $3 in
+          start) ip -6 addr add 2001:db8::100/64 dev eth0 ;;
+          stop) ip -6 addr del 2001:db8::100/64 dev eth0 2>/dev/null; exit 0 ;;
+          status) [ -n "$(ip -6 addr show to 2001:db8::100)" ] && echo running || echo stopped
+      esac
+      """;
 
   @Test
   void duplicateAddressDetectionOfTheKernelCountsAsAConflict() {

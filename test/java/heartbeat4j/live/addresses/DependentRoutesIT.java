@@ -15,18 +15,18 @@ class DependentRoutesIT {
   /** Changes the host's routes as IPsrcaddr does. */
   private static final String SOURCE =
       """
-            #!/bin/sh
-            use() {
-                ip route replace 198.51.100.0/24 dev eth0 proto kernel src "$1" &&
-                    ip route change default via 198.51.100.254 src "$1"
-            }
-            active() { ip route show default | grep -q 'src 198.51.100.100'; }
-            case $1 in
-                start) use 198.51.100.100 ;;
-                stop) ! active || use OWN ;;
-                status) active && echo running || exit 3 ;;
-            esac
-            """;
+      #!/bin/sh
+      use() {
+          ip route replace 198.51.100.0/24 dev eth0 proto kernel src "$1" &&
+              ip route change default via 198.51.100.254 src "$1"
+      }
+      active() { ip route show default | grep -q 'src 198.51.100.100'; }
+      case $1 in
+          start) use 198.51.100.100 ;;
+          stop) ! active || use OWN ;;
+          status) active && echo running || exit 3 ;;
+      esac
+      """;
 
   @Test
   void routesSurviveAChangedAndAnExpiredAddress() {

@@ -82,10 +82,9 @@ class NeighbourIT {
 
   private static NeighbourCheck.Answer check(String taken, String neighbour, Duration wait) {
     String base = taken.contains(":") ? "2001:db8::5" : alice.address();
-    return alice.inNetwork(
-        () ->
-            NeighbourCheck.verify(
-                eth0, Ip.of(taken), Optional.of(Ip.of(base)), Ip.of(neighbour), wait));
+    return alice.inNetwork(() ->
+        NeighbourCheck.verify(
+            eth0, Ip.of(taken), Optional.of(Ip.of(base)), Ip.of(neighbour), wait));
   }
 
   // --- address conflicts ---
@@ -131,18 +130,14 @@ class NeighbourIT {
     List<AddressResource> all =
         IntStream.range(1, 501)
             .boxed()
-            .flatMap(
-                i ->
-                    Stream.of(
-                        "10.1.%d.%d/16".formatted(i / 250, i % 250), "2001:db8::9:%x".formatted(i)))
-            .map(
-                text ->
-                    AddressResource.of(
-                            Resource.parse(
-                                text.contains(":")
-                                    ? "IPv6addr::" + text + "/64/eth0"
-                                    : text + "/eth0"))
-                        .orElseThrow())
+            .flatMap(i ->
+                Stream.of(
+                    "10.1.%d.%d/16".formatted(i / 250, i % 250), "2001:db8::9:%x".formatted(i)))
+            .map(text ->
+                AddressResource.of(
+                        Resource.parse(
+                            text.contains(":") ? "IPv6addr::" + text + "/64/eth0" : text + "/eth0"))
+                    .orElseThrow())
             .toList();
     Set<AddressResource> taken = new HashSet<>();
     for (int i = 0; i < all.size(); i += 99) {
@@ -162,14 +157,13 @@ class NeighbourIT {
         alice.inNetwork(() -> ConflictSearch.find(all, WAIT, List.of()));
 
     MacAddress mac = new LabNetwork(bob).mac();
-    all.forEach(
-        one ->
-            assertEquals(
-                taken.contains(one)
-                    ? new AddressProbe.Answer.Taken(mac)
-                    : new AddressProbe.Answer.Free(),
-                found.get(one).answer(),
-                one.toString()));
+    all.forEach(one ->
+        assertEquals(
+            taken.contains(one)
+                ? new AddressProbe.Answer.Taken(mac)
+                : new AddressProbe.Answer.Free(),
+            found.get(one).answer(),
+            one.toString()));
   }
 
   private static void configureBridge(String settings) {

@@ -135,10 +135,9 @@ class NetworkMonitorIT {
 
       assertFalse(
           received.stream()
-              .anyMatch(
-                  e ->
-                      e instanceof NetworkEvent.AddressChanged changed
-                          && hasIp(changed.after(), "198.51.100.21")),
+              .anyMatch(e ->
+                  e instanceof NetworkEvent.AddressChanged changed
+                      && hasIp(changed.after(), "198.51.100.21")),
           received.toString());
     }
   }
@@ -262,13 +261,12 @@ class NetworkMonitorIT {
   private void flood() {
     InterfaceAddress address =
         InterfaceAddress.of(network.eth0().index(), Ip.of("203.0.113.8"), 32, Lifetime.FOREVER);
-    network.withNetlink(
-        (Netlink netlink) -> {
-          for (int i = 0; i < FLOOD; i++) {
-            assertEquals(new AddressChange.Made(), netlink.addAddress(address));
-            assertEquals(new AddressChange.Made(), netlink.deleteAddress(address));
-          }
-          return null;
-        });
+    network.withNetlink((Netlink netlink) -> {
+      for (int i = 0; i < FLOOD; i++) {
+        assertEquals(new AddressChange.Made(), netlink.addAddress(address));
+        assertEquals(new AddressChange.Made(), netlink.deleteAddress(address));
+      }
+      return null;
+    });
   }
 }

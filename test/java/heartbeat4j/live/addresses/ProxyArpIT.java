@@ -32,24 +32,24 @@ class ProxyArpIT {
    */
   private static final String PROXY =
       """
-            import os, socket, sys, time
-            kind, vip = sys.argv[1], socket.inet_aton(sys.argv[2])
-            mac = bytes.fromhex(sys.argv[3].replace(":", ""))
-            link = socket.socket(socket.AF_PACKET, socket.SOCK_RAW, socket.htons(0x806))
-            link.bind(("br0", 0))
-            link.settimeout(300)
-            print(os.getpid(), "ready", flush=True)
-            end = time.monotonic() + 300
-            while time.monotonic() < end:
-                frame = link.recv(128)
-                to, target = frame[:6], frame[38:42]
-                broadcast = to == bytes([255] * 6)
-                answers = {"cache": broadcast and target == vip, "fabric": target == vip,
-                           "router": broadcast or to == mac}[kind]
-                if answers and frame[21] == 1 and frame[28:32] == bytes(4):
-                    header = frame[6:12] + link.getsockname()[4] + frame[12:21] + bytes([2])
-                    link.send(header + mac + target + frame[22:32])
-            """;
+      import os, socket, sys, time
+      kind, vip = sys.argv[1], socket.inet_aton(sys.argv[2])
+      mac = bytes.fromhex(sys.argv[3].replace(":", ""))
+      link = socket.socket(socket.AF_PACKET, socket.SOCK_RAW, socket.htons(0x806))
+      link.bind(("br0", 0))
+      link.settimeout(300)
+      print(os.getpid(), "ready", flush=True)
+      end = time.monotonic() + 300
+      while time.monotonic() < end:
+          frame = link.recv(128)
+          to, target = frame[:6], frame[38:42]
+          broadcast = to == bytes([255] * 6)
+          answers = {"cache": broadcast and target == vip, "fabric": target == vip,
+                     "router": broadcast or to == mac}[kind]
+          if answers and frame[21] == 1 and frame[28:32] == bytes(4):
+              header = frame[6:12] + link.getsockname()[4] + frame[12:21] + bytes([2])
+              link.send(header + mac + target + frame[22:32])
+      """;
 
   @BeforeEach
   void needPython() {

@@ -16,16 +16,16 @@ public final class BalancerLab {
   /** initdead limits the time for a planned restart, which is slow on a busy machine. */
   private static final String HA_CF =
       """
-            node alice bob
-            ucast eth1 192.0.2.5
-            ucast eth1 192.0.2.6
-            keepalive 500ms
-            deadtime 4
-            initdead 120
-            auto_failback off
-            flap_damping off
-            logfile /var/log/ha-log
-            """;
+      node alice bob
+      ucast eth1 192.0.2.5
+      ucast eth1 192.0.2.6
+      keepalive 500ms
+      deadtime 4
+      initdead 120
+      auto_failback off
+      flap_damping off
+      logfile /var/log/ha-log
+      """;
 
   static final String HARESOURCES =
       "alice 198.51.100.100/24/eth0 192.0.2.100/24/eth1 director::ldirectord.cf\n";
@@ -36,12 +36,12 @@ public final class BalancerLab {
     WebServer.configure(
         host,
         """
-                listen 80 so_keepalive=2s:2s:20;
-                root /run/www;
-                location = /health.cgi { return %s; }
-                location = /large { limit_rate 400k; }
-                location / { return 200 "%s\\n"; }
-                """
+        listen 80 so_keepalive=2s:2s:20;
+        root /run/www;
+        location = /health.cgi { return %s; }
+        location = /large { limit_rate 400k; }
+        location / { return 200 "%s\\n"; }
+        """
             .formatted(health, host.name()));
     host.run("mkdir", "-p", "/run/www").mustSucceed();
     host.run("truncate", "-s", "6M", "/run/www/large").mustSucceed();

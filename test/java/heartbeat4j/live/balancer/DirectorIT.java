@@ -54,17 +54,17 @@ class DirectorIT {
   /** No server hangs here, so the timeout is long enough for a busy machine. */
   private static final String SERVICES =
       """
-            checkinterval = 1
-            checktimeout = 30
-            virtual = 198.51.100.100:80
-                real = 192.0.2.7:80 masq
-                real = 192.0.2.8:80 masq
-                fallback = 127.0.0.1:80
-                service = http
-                request = "/health.cgi"
-                receive = "ok"
-                scheduler = rr
-            """;
+      checkinterval = 1
+      checktimeout = 30
+      virtual = 198.51.100.100:80
+          real = 192.0.2.7:80 masq
+          real = 192.0.2.8:80 masq
+          fallback = 127.0.0.1:80
+          service = http
+          request = "/health.cgi"
+          receive = "ok"
+          scheduler = rr
+      """;
 
   private static Lab build() {
     LabCondition.need(Pair.BOTH_HEARTBEAT4J);
@@ -146,41 +146,41 @@ class DirectorIT {
   /** As in an old guide, the sorry server is the director itself, at its internal address. */
   private static final String KEEPALIVED =
       """
-            # 「HTTP100」という名前のバーチャルサーバグループを定義。
-            virtual_server_group HTTP100 {
-              198.51.100.100 80
+      # 「HTTP100」という名前のバーチャルサーバグループを定義。
+      virtual_server_group HTTP100 {
+        198.51.100.100 80
+      }
+      virtual_server group HTTP100 {
+        delay_loop  3
+        lvs_sched   lc
+        lvs_method  NAT
+        protocol    TCP
+        virtualhost example.org
+        sorry_server 192.0.2.100 80
+        real_server 192.0.2.7 80 {
+          weight 1
+          inhibit_on_failure
+          HTTP_GET {
+            url {
+              path /health.cgi
+              status_code 200
             }
-            virtual_server group HTTP100 {
-              delay_loop  3
-              lvs_sched   lc
-              lvs_method  NAT
-              protocol    TCP
-              virtualhost example.org
-              sorry_server 192.0.2.100 80
-              real_server 192.0.2.7 80 {
-                weight 1
-                inhibit_on_failure
-                HTTP_GET {
-                  url {
-                    path /health.cgi
-                    status_code 200
-                  }
-                  connect_timeout 30
-                }
-              }
-              real_server 192.0.2.8 80 {
-                weight 1
-                inhibit_on_failure
-                HTTP_GET {
-                  url {
-                    path /health.cgi
-                    status_code 200
-                  }
-                  connect_timeout 30
-                }
-              }
+            connect_timeout 30
+          }
+        }
+        real_server 192.0.2.8 80 {
+          weight 1
+          inhibit_on_failure
+          HTTP_GET {
+            url {
+              path /health.cgi
+              status_code 200
             }
-            """;
+            connect_timeout 30
+          }
+        }
+      }
+      """;
 
   private static String importKeepalived(LabHost host) {
     host.write("ha.d/keepalived.conf", BalancerLab.READABLE, KEEPALIVED);
@@ -221,22 +221,22 @@ class DirectorIT {
   private static KeepalivedImport.Input withOwnServer(String node, String server) {
     String text =
         """
-                virtual_server 198.51.100.100 80 {
-                  delay_loop 1
-                  lvs_sched wrr
-                  real_server %s 80 {
-                    notify_down "/usr/bin/touch /run/down-%s"
-                    notify_up "/usr/bin/touch /run/up-%s"
-                    HTTP_GET {
-                      url {
-                        path /health.cgi
-                        digest 444bcb3a3fcf8389296c49467f27e1d6
-                      }
-                      connect_timeout 30
-                    }
-                  }
-                }
-                """;
+        virtual_server 198.51.100.100 80 {
+          delay_loop 1
+          lvs_sched wrr
+          real_server %s 80 {
+            notify_down "/usr/bin/touch /run/down-%s"
+            notify_up "/usr/bin/touch /run/up-%s"
+            HTTP_GET {
+              url {
+                path /health.cgi
+                digest 444bcb3a3fcf8389296c49467f27e1d6
+              }
+              connect_timeout 30
+            }
+          }
+        }
+        """;
     return new KeepalivedImport.Input(node, node + ".conf", text.formatted(server, node, node));
   }
 

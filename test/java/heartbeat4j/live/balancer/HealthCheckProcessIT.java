@@ -32,13 +32,13 @@ class HealthCheckProcessIT {
         "ha.d/ha.cf",
         READABLE,
         """
-                node alice bob
-                ucast eth0 198.51.100.6
-                deadtime 4
-                initdead 5
-                auto_failback off
-                logfile /var/log/ha-log
-                """);
+        node alice bob
+        ucast eth0 198.51.100.6
+        deadtime 4
+        initdead 5
+        auto_failback off
+        logfile /var/log/ha-log
+        """);
     alice.write("ha.d/authkeys", "rw-------", "auth 1\n1 sha1 only-a-test\n");
     alice.write(
         "ha.d/haresources", READABLE, "alice 203.0.113.1/24/eth0 director::ldirectord.cf\n");

@@ -22,42 +22,42 @@ class LdirectordVerdictsIT {
   /** The verdict, what follows the server's address in its line, and further directives. */
   private static final List<String> CASES =
       """
-            in;  80 masq; request="/text"; receive="UP"
-            out; 80 masq; request="/text"; receive="DOWN"
-            in;  80 masq; request="/text"; receive="läuft"
-            out; 80 masq; request="/text"; receive="löuft"
-            in;  80 masq; request="/text"; receive="l\\xc3\\xa4uft"
-            in;  80 masq; request="/text"; receive="{"status":"UP"}"
-            in;  80 masq; request="/text"; receive=" [[:digit:]]+\\s"
-            in;  80 masq; request="/text"; receive="42.\\n"
-            out; 80 masq; request="/text"; receive="^(?!.*UP)"
-            in;  80 masq; request="/echo?q=SELECT 1"; receive="SELECT%201"
-            in;  80 masq; request="/echo/ä"; receive="/%C3%A4"
-            in;  80 masq; request="/echo/[a]?b|c"; receive="echo"
-            in;  80 masq; request="/moved"; receive="UP"
-            out; 80 masq; request="/missing"
-            out; 81 masq; request="/text"
-            out; 7100 masq; service=https; request="/text"
-            in;  81 masq 1 "http://198.51.100.6/text", "UP"
-            out; 80 masq 1 "http://198.51.100.6:81/text", "UP"
-            in;  80 masq; request="/long"; receive="the end"
-            in;  80 masq; request="/long"; receive="begin(.|\\n)*the end"
-            in;  80 masq; request="/long"; receive="begin(.|\\s)*?the end$"
-            in;  80 masq; request="/long"; receive="begin(?:a|b|\\n)*the"
-            in;  80 masq; request="/long"; receive="begin(.*\\n)*the end"
-            out; 80 masq; request="/long"; receive="begin(.|\\n)*absent"
-            in;  7100 masq; service=simpletcp; request="stat\\n"; receive="leader"
-            in;  7100 masq; service=simpletcp; request="stat\\n"; receive="leader\\n"
-            out; 7100 masq; service=simpletcp; request="stat\\n"; receive="1\\s+Mode"
-            in;  7101 masq; service=simpletcp; request="stat"; receive="^stat fine"
-            in;  7101 masq; service=simpletcp; request="/ä"; receive="^ä fine"
-            in;  5000 masq; service=simpletcp; protocol=udp; request="who"; receive="here"
-            out; 5001 masq; service=simpletcp; protocol=udp; request="who"; receive="here"
-            in;  80 masq; checktype=connect
-            out; 81 masq; checktype=connect
-            out; 80 masq; checktype=5; request="/missing"
-            in;  80 masq; checktype=ping; checkcount=3
-            """
+      in;  80 masq; request="/text"; receive="UP"
+      out; 80 masq; request="/text"; receive="DOWN"
+      in;  80 masq; request="/text"; receive="läuft"
+      out; 80 masq; request="/text"; receive="löuft"
+      in;  80 masq; request="/text"; receive="l\\xc3\\xa4uft"
+      in;  80 masq; request="/text"; receive="{"status":"UP"}"
+      in;  80 masq; request="/text"; receive=" [[:digit:]]+\\s"
+      in;  80 masq; request="/text"; receive="42.\\n"
+      out; 80 masq; request="/text"; receive="^(?!.*UP)"
+      in;  80 masq; request="/echo?q=SELECT 1"; receive="SELECT%201"
+      in;  80 masq; request="/echo/ä"; receive="/%C3%A4"
+      in;  80 masq; request="/echo/[a]?b|c"; receive="echo"
+      in;  80 masq; request="/moved"; receive="UP"
+      out; 80 masq; request="/missing"
+      out; 81 masq; request="/text"
+      out; 7100 masq; service=https; request="/text"
+      in;  81 masq 1 "http://198.51.100.6/text", "UP"
+      out; 80 masq 1 "http://198.51.100.6:81/text", "UP"
+      in;  80 masq; request="/long"; receive="the end"
+      in;  80 masq; request="/long"; receive="begin(.|\\n)*the end"
+      in;  80 masq; request="/long"; receive="begin(.|\\s)*?the end$"
+      in;  80 masq; request="/long"; receive="begin(?:a|b|\\n)*the"
+      in;  80 masq; request="/long"; receive="begin(.*\\n)*the end"
+      out; 80 masq; request="/long"; receive="begin(.|\\n)*absent"
+      in;  7100 masq; service=simpletcp; request="stat\\n"; receive="leader"
+      in;  7100 masq; service=simpletcp; request="stat\\n"; receive="leader\\n"
+      out; 7100 masq; service=simpletcp; request="stat\\n"; receive="1\\s+Mode"
+      in;  7101 masq; service=simpletcp; request="stat"; receive="^stat fine"
+      in;  7101 masq; service=simpletcp; request="/ä"; receive="^ä fine"
+      in;  5000 masq; service=simpletcp; protocol=udp; request="who"; receive="here"
+      out; 5001 masq; service=simpletcp; protocol=udp; request="who"; receive="here"
+      in;  80 masq; checktype=connect
+      out; 81 masq; checktype=connect
+      out; 80 masq; checktype=5; request="/missing"
+      in;  80 masq; checktype=ping; checkcount=3
+      """
           .lines()
           .toList();
 
@@ -66,32 +66,32 @@ class LdirectordVerdictsIT {
   /** Keeps a file for each service, with a line for its server. */
   private static final String IPVSADM =
       """
-            #!/bin/sh
-            cd /etc/ha.d/reference || exit
-            [ "$2" = -u ] && service=UDP-$3 || service=TCP-$3
-            case $1 in
-            -L)
-                printf '\\n\\n\\n'
-                [ "$3" = --thresholds ] && end='0 0 0 0' || end='Masq 1 0 0'
-                for service in ???-*; do
-                    [ -e "$service" ] || continue
-                    echo "${service%%-*}  ${service#*-} wrr"
-                    if read -r server <"$service"; then echo "  -> $server $end"; fi
-                done
-                ;;
-            -A | -d) : >"$service" ;;
-            -a) echo "$*" | sed 's/.*-r \\([^ ]*\\).*/\\1/' >"$service" ;;
-            esac
-            """;
+      #!/bin/sh
+      cd /etc/ha.d/reference || exit
+      [ "$2" = -u ] && service=UDP-$3 || service=TCP-$3
+      case $1 in
+      -L)
+          printf '\\n\\n\\n'
+          [ "$3" = --thresholds ] && end='0 0 0 0' || end='Masq 1 0 0'
+          for service in ???-*; do
+              [ -e "$service" ] || continue
+              echo "${service%%-*}  ${service#*-} wrr"
+              if read -r server <"$service"; then echo "  -> $server $end"; fi
+          done
+          ;;
+      -A | -d) : >"$service" ;;
+      -a) echo "$*" | sed 's/.*-r \\([^ ]*\\).*/\\1/' >"$service" ;;
+      esac
+      """;
 
   /** ldirectord checks in the order of the file, so this ends its first round. */
   private static final String LAST =
       """
-            virtual=203.0.113.1:9999
-                real=198.51.100.6:80 masq
-                checktype=external
-                checkcommand="/etc/ha.d/reference/checked"
-            """;
+      virtual=203.0.113.1:9999
+          real=198.51.100.6:80 masq
+          checktype=external
+          checkcommand="/etc/ha.d/reference/checked"
+      """;
 
   @Test
   void sameServersAreInService() throws IOException {

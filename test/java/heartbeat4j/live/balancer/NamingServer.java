@@ -49,20 +49,18 @@ final class NamingServer implements AutoCloseable {
 
   private ServerSocket listen(int port) {
     ServerSocket listener =
-        host.inNetwork(
-            () -> {
-              ServerSocket socket = new ServerSocket();
-              socket.setReuseAddress(true);
-              socket.bind(new InetSocketAddress(port));
-              return socket;
-            });
-    start(
-        () -> {
-          while (!listener.isClosed()) {
-            Socket client = listener.accept();
-            start(() -> answer(client));
-          }
+        host.inNetwork(() -> {
+          ServerSocket socket = new ServerSocket();
+          socket.setReuseAddress(true);
+          socket.bind(new InetSocketAddress(port));
+          return socket;
         });
+    start(() -> {
+      while (!listener.isClosed()) {
+        Socket client = listener.accept();
+        start(() -> answer(client));
+      }
+    });
     return listener;
   }
 
@@ -87,14 +85,13 @@ final class NamingServer implements AutoCloseable {
   private static void start(Io work) {
     Thread.ofPlatform()
         .daemon()
-        .start(
-            () -> {
-              try {
-                work.run();
-              } catch (IOException _) {
-                // The socket was closed or reset; the test's client notices.
-              }
-            });
+        .start(() -> {
+          try {
+            work.run();
+          } catch (IOException _) {
+            // The socket was closed or reset; the test's client notices.
+          }
+        });
   }
 
   @Override

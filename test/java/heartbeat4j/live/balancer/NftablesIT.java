@@ -207,14 +207,13 @@ class NftablesIT {
     assertTrue(hashedTo.contains("2"), hashedTo);
     AtomicBoolean moved = new AtomicBoolean();
     FutureTask<Boolean> busy =
-        new FutureTask<>(
-            () -> {
-              boolean same = true;
-              while (same && !moved.get()) {
-                same = queryServer(hashed).equals(hashedTo);
-              }
-              return same;
-            });
+        new FutureTask<>(() -> {
+          boolean same = true;
+          while (same && !moved.get()) {
+            same = queryServer(hashed).equals(hashedTo);
+          }
+          return same;
+        });
     Thread.ofPlatform().daemon().start(busy);
     alice.command("hb_standby", "all").mustSucceed();
     awaitView(bob, "bob is active", view -> view.contains("active here"));
@@ -345,15 +344,14 @@ class NftablesIT {
   }
 
   private static char queryServer(LabHost client, String address, int port) {
-    return client.inNetwork(
-        () -> {
-          try (Socket socket = new Socket()) {
-            socket.connect(new InetSocketAddress(address, port), TIMEOUT_MILLIS / 4);
-            return queryServer(socket, TIMEOUT_MILLIS);
-          } catch (IOException _) {
-            return '-';
-          }
-        });
+    return client.inNetwork(() -> {
+      try (Socket socket = new Socket()) {
+        socket.connect(new InetSocketAddress(address, port), TIMEOUT_MILLIS / 4);
+        return queryServer(socket, TIMEOUT_MILLIS);
+      } catch (IOException _) {
+        return '-';
+      }
+    });
   }
 
   /** The server of each client; the clients connect in an order that begins at {@code from}. */
@@ -373,12 +371,11 @@ class NftablesIT {
   private Socket connect(int client, int port) throws IOException {
     Socket socket =
         lab.client()
-            .inNetwork(
-                () -> {
-                  Socket bound = new Socket();
-                  bound.bind(new InetSocketAddress("198.51.100." + (130 + client), 0));
-                  return bound;
-                });
+            .inNetwork(() -> {
+              Socket bound = new Socket();
+              bound.bind(new InetSocketAddress("198.51.100." + (130 + client), 0));
+              return bound;
+            });
     closeAfterTest(socket).connect(new InetSocketAddress(VIRTUAL, port), 5 * TIMEOUT_MILLIS);
     return socket;
   }

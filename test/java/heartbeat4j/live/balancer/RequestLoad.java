@@ -41,13 +41,12 @@ public final class RequestLoad {
 
   public static RequestLoad start(LabHost clientHost, String address, int requests) {
     RequestLoad load = new RequestLoad(address, requests);
-    return clientHost.inNetwork(
-        () -> {
-          for (int i = 0; i < CLIENTS; i++) {
-            load.clients.add(Thread.ofPlatform().daemon().start(load::sendRequests));
-          }
-          return load;
-        });
+    return clientHost.inNetwork(() -> {
+      for (int i = 0; i < CLIENTS; i++) {
+        load.clients.add(Thread.ofPlatform().daemon().start(load::sendRequests));
+      }
+      return load;
+    });
   }
 
   private void sendRequests() {

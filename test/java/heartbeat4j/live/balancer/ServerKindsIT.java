@@ -211,13 +211,13 @@ class ServerKindsIT {
         "ha.d/ha.cf",
         readable,
         """
-                node alice bob
-                ucast eth0 %s
-                deadtime 4
-                initdead 5
-                auto_failback off
-                logfile /var/log/ha-log
-                """
+        node alice bob
+        ucast eth0 %s
+        deadtime 4
+        initdead 5
+        auto_failback off
+        logfile /var/log/ha-log
+        """
             .formatted(servers.address()));
     alice.write("ha.d/authkeys", "rw-------", "auth 1\n1 sha1 only-a-test\n");
     alice.write(

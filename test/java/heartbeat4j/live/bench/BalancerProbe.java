@@ -38,12 +38,11 @@ final class BalancerProbe {
   }
 
   static BalancerProbe start(LabHost client, String address) {
-    return client.inNetwork(
-        () -> {
-          BalancerProbe probe = new BalancerProbe(address);
-          probe.thread.start();
-          return probe;
-        });
+    return client.inNetwork(() -> {
+      BalancerProbe probe = new BalancerProbe(address);
+      probe.thread.start();
+      return probe;
+    });
   }
 
   private void run() {

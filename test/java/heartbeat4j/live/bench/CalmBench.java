@@ -52,10 +52,9 @@ final class CalmBench {
     long deaths =
         heartbeat4jLab.hosts().stream()
             .flatMap(host -> host.log("ha-log").lines())
-            .filter(
-                line ->
-                    line.contains(ProductText.NODE_DEAD.text())
-                        || line.contains(ProductText.NO_LOCAL_HEARTBEAT.text()))
+            .filter(line ->
+                line.contains(ProductText.NODE_DEAD.text())
+                    || line.contains(ProductText.NO_LOCAL_HEARTBEAT.text()))
             .count();
     long takeovers =
         keepalivedLab

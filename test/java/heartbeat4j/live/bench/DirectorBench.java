@@ -35,28 +35,28 @@ final class DirectorBench {
 
   private static final String SMALL =
       """
-            checkinterval = 1
-            checktimeout = 2
-            virtual = 198.51.100.100:80
-                real = 192.0.2.7:80 masq 5
-                real = 192.0.2.8:80 masq 3
-                service = http
-                request = "/health.cgi"
-                scheduler = %s
-            """;
+      checkinterval = 1
+      checktimeout = 2
+      virtual = 198.51.100.100:80
+          real = 192.0.2.7:80 masq 5
+          real = 192.0.2.8:80 masq 3
+          service = http
+          request = "/health.cgi"
+          scheduler = %s
+      """;
 
   /** The configuration for timing health checks; ldirectord accepts it too. */
   private static final String DETECTION_SERVICES =
       """
-            checkinterval = 1
-            checktimeout = 2
-            negotiatetimeout = 2
-            virtual = 198.51.100.100:80
-                real = 192.0.2.7:80 masq
-                real = 192.0.2.8:80 masq
-            %s    service = http
-                request = "/health.cgi"
-            """;
+      checkinterval = 1
+      checktimeout = 2
+      negotiatetimeout = 2
+      virtual = 198.51.100.100:80
+          real = 192.0.2.7:80 masq
+          real = 192.0.2.8:80 masq
+      %s    service = http
+          request = "/health.cgi"
+      """;
 
   private final Lab lab;
   private final LabHost alice;

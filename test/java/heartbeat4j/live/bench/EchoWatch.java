@@ -83,9 +83,8 @@ final class EchoWatch implements AutoCloseable {
       while (!closing) {
         pinger
             .receive()
-            .ifPresent(
-                answer ->
-                    recordReply(answer.address(), answer.timeToLive() - TIME_TO_LIVE_OF_FIRST));
+            .ifPresent(answer ->
+                recordReply(answer.address(), answer.timeToLive() - TIME_TO_LIVE_OF_FIRST));
       }
     }
   }

@@ -9,15 +9,15 @@ final class Heartbeat4jManager implements ClusterManager {
   /** The deadtime is the sum of Corosync's default token and consensus timeouts. */
   private static final String HA_CF =
       """
-            logfile /var/log/ha-log
-            node alice bob
-            bcast eth1
-            keepalive 500ms
-            deadtime 6600ms
-            auto_failback off
-            flap_damping off
-            monitor %s interval=10s
-            """;
+      logfile /var/log/ha-log
+      node alice bob
+      bcast eth1
+      keepalive 500ms
+      deadtime 6600ms
+      auto_failback off
+      flap_damping off
+      monitor %s interval=10s
+      """;
 
   private static final Set<String> STABLE = Set.of("none", "local", "foreign", "all");
 

@@ -36,35 +36,35 @@ final class IdleBench {
    */
   private static final String COUNT =
       """
-            for file in /run/heartbeat.pid /run/lab-daemon.pid; do
-                [ -r $file ] && read -r pid <$file && exe=$(readlink /proc/$pid/exe) && break
-            done
-            processes=0 rss=0 pss=0 ticks=0
-            for folder in /proc/[0-9]*; do
-                [ "$(readlink $folder/exe)" = "$exe" ] || continue
-                { read -r line <$folder/stat; } 2>/dev/null || continue
-                memory=$(cat $folder/smaps_rollup 2>/dev/null) || continue
-                set -- ${line##*) }
-                ticks=$((ticks + ${12} + ${13}))
-                processes=$((processes + 1))
-                while read -r name value _; do
-                    case $name in
-                        Rss:) rss=$((rss + value)) ;;
-                        Pss:) pss=$((pss + value)) ;;
-                    esac
-                done <<<"$memory"
-            done
-            echo $processes $rss $pss $((ticks * 1000 / $(getconf CLK_TCK)))
-            """;
+      for file in /run/heartbeat.pid /run/lab-daemon.pid; do
+          [ -r $file ] && read -r pid <$file && exe=$(readlink /proc/$pid/exe) && break
+      done
+      processes=0 rss=0 pss=0 ticks=0
+      for folder in /proc/[0-9]*; do
+          [ "$(readlink $folder/exe)" = "$exe" ] || continue
+          { read -r line <$folder/stat; } 2>/dev/null || continue
+          memory=$(cat $folder/smaps_rollup 2>/dev/null) || continue
+          set -- ${line##*) }
+          ticks=$((ticks + ${12} + ${13}))
+          processes=$((processes + 1))
+          while read -r name value _; do
+              case $name in
+                  Rss:) rss=$((rss + value)) ;;
+                  Pss:) pss=$((pss + value)) ;;
+              esac
+          done <<<"$memory"
+      done
+      echo $processes $rss $pss $((ticks * 1000 / $(getconf CLK_TCK)))
+      """;
 
   /** Prints how many microseconds one call takes. */
   private static final String CALL =
       """
-            calls=$1; shift
-            begin=${EPOCHREALTIME/[.,]/}
-            for ((i = 0; i < calls; i++)); do "$@" >/dev/null || exit 1; done
-            echo $(((${EPOCHREALTIME/[.,]/} - begin) / calls))
-            """;
+      calls=$1; shift
+      begin=${EPOCHREALTIME/[.,]/}
+      for ((i = 0; i < calls; i++)); do "$@" >/dev/null || exit 1; done
+      echo $(((${EPOCHREALTIME/[.,]/} - begin) / calls))
+      """;
 
   private static final Map<String, List<String>> STATUS_COMMANDS = statusCommands();
 
@@ -134,12 +134,11 @@ final class IdleBench {
         labs.put(product, lab);
         lab.hosts().forEach(LabHost::startDaemon);
       }
-      labs.forEach(
-          (product, lab) ->
-              Await.until(
-                  product + " has the address",
-                  lab::diagnostics,
-                  () -> owner(lab).holds(Cluster.FLOATING)));
+      labs.forEach((product, lab) ->
+          Await.until(
+              product + " has the address",
+              lab::diagnostics,
+              () -> owner(lab).holds(Cluster.FLOATING)));
       Thread.sleep(REST);
       printCosts(time);
       printWorkPerSecond();
@@ -159,17 +158,16 @@ final class IdleBench {
     System.out.println("| an idle owner | processes | RSS MB | PSS MB | processor time, percent |");
     System.out.println("| --- | ---: | ---: | ---: | ---: |");
     costs()
-        .forEach(
-            (product, cost) -> {
-              long busy = cost.busy() - before.get(product).busy();
-              print(
-                  "| %s | %d | %.1f | %.1f | %.2f |",
-                  product,
-                  cost.processes(),
-                  cost.rss() / 1024.0,
-                  cost.pss() / 1024.0,
-                  busy * 100.0 / time.toMillis());
-            });
+        .forEach((product, cost) -> {
+          long busy = cost.busy() - before.get(product).busy();
+          print(
+              "| %s | %d | %.1f | %.1f | %.2f |",
+              product,
+              cost.processes(),
+              cost.rss() / 1024.0,
+              cost.pss() / 1024.0,
+              busy * 100.0 / time.toMillis());
+        });
   }
 
   private Map<Product, Cost> costs() {
@@ -203,22 +201,20 @@ final class IdleBench {
     System.out.println("| --- | ---: | ---: |");
     Set<Product> asked = Set.of(Product.HEARTBEAT4J, Product.HEARTBEAT);
     print("| | %s | %s |", Product.HEARTBEAT4J, Product.HEARTBEAT);
-    STATUS_COMMANDS.forEach(
-        (name, words) -> {
-          Map<Product, List<Double>> all = new EnumMap<>(Product.class);
-          for (int i = 0; i < ROUNDS; i++) {
-            for (Product product : asked) {
-              LabHost host = owner(labs.get(product));
-              if (host.run("test", "-x", command(host, words)).exit() == 0) {
-                all.computeIfAbsent(product, _ -> new ArrayList<>())
-                    .add(responseMillis(host, words));
-              }
-            }
+    STATUS_COMMANDS.forEach((name, words) -> {
+      Map<Product, List<Double>> all = new EnumMap<>(Product.class);
+      for (int i = 0; i < ROUNDS; i++) {
+        for (Product product : asked) {
+          LabHost host = owner(labs.get(product));
+          if (host.run("test", "-x", command(host, words)).exit() == 0) {
+            all.computeIfAbsent(product, _ -> new ArrayList<>()).add(responseMillis(host, words));
           }
-          print(
-              "| %s | %s | %s |",
-              name, summary(all.get(Product.HEARTBEAT4J)), summary(all.get(Product.HEARTBEAT)));
-        });
+        }
+      }
+      print(
+          "| %s | %s | %s |",
+          name, summary(all.get(Product.HEARTBEAT4J)), summary(all.get(Product.HEARTBEAT)));
+    });
   }
 
   private static String summary(List<Double> values) {

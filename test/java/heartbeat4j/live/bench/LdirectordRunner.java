@@ -15,21 +15,21 @@ final class LdirectordRunner {
 
   private static final String IPVSADM =
       """
-            #!/bin/sh
-            cd /etc/ha.d/rival || exit
-            server=$(expr "$*" : '.*-r \\([^ ]*\\)')
-            case $1 in
-            -L)
-                printf '\\n\\n\\n'
-                [ ! -e service ] || echo 'TCP  198.51.100.100:80 wrr'
-                [ "${3:-}" = --thresholds ] && end='0 0 0 0' || end='Masq 1 0 0'
-                sed "s/.*/  -> & $end/" servers
-                ;;
-            -A) touch service ;;
-            -a) echo "$server" >>servers ;;
-            -d) sed -i "/^$server\\$/d" servers ;;
-            esac
-            """;
+      #!/bin/sh
+      cd /etc/ha.d/rival || exit
+      server=$(expr "$*" : '.*-r \\([^ ]*\\)')
+      case $1 in
+      -L)
+          printf '\\n\\n\\n'
+          [ ! -e service ] || echo 'TCP  198.51.100.100:80 wrr'
+          [ "${3:-}" = --thresholds ] && end='0 0 0 0' || end='Masq 1 0 0'
+          sed "s/.*/  -> & $end/" servers
+          ;;
+      -A) touch service ;;
+      -a) echo "$server" >>servers ;;
+      -d) sed -i "/^$server\\$/d" servers ;;
+      esac
+      """;
 
   private final LabHost host;
 

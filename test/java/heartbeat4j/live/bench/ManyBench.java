@@ -22,14 +22,14 @@ import java.util.stream.IntStream;
 final class ManyBench {
   private static final String SETTINGS =
       """
-            logfile /var/log/ha-log
-            keepalive 500ms
-            deadtime 5
-            initdead 60
-            auto_failback on
-            bcast eth1
-            node %s
-            """;
+      logfile /var/log/ha-log
+      keepalive 500ms
+      deadtime 5
+      initdead 60
+      auto_failback on
+      bcast eth1
+      node %s
+      """;
 
   /** Time for the announcements of a start and for JIT compilation to finish. */
   private static final Duration REST = Duration.ofSeconds(15);

@@ -143,16 +143,15 @@ final class PacemakerBench {
     int offset = host.log(manager.logFile()).length();
     long deadline = System.nanoTime() + Await.GENEROUS.toNanos();
     FutureTask<Long> task =
-        new FutureTask<>(
-            () -> {
-              while (host.log(manager.logFile()).indexOf(message, offset) < 0) {
-                if (System.nanoTime() - deadline > 0) {
-                  throw new AssertionError(manager + " did not log " + message);
-                }
-                Thread.sleep(LOG_POLL_INTERVAL);
-              }
-              return System.nanoTime();
-            });
+        new FutureTask<>(() -> {
+          while (host.log(manager.logFile()).indexOf(message, offset) < 0) {
+            if (System.nanoTime() - deadline > 0) {
+              throw new AssertionError(manager + " did not log " + message);
+            }
+            Thread.sleep(LOG_POLL_INTERVAL);
+          }
+          return System.nanoTime();
+        });
     Thread.ofPlatform().daemon().start(task);
     return task;
   }

@@ -15,95 +15,95 @@ final class PacemakerManager implements ClusterManager {
   /** Unicast on eth1. The settings in "system" and "resources" protect the machine. */
   private static final String COROSYNC_CONF =
       """
-            totem {
-                version: 2
-                cluster_name: bench
-                crypto_cipher: aes256
-                crypto_hash: sha256
-            }
-            nodelist {
-                node {
-                    name: alice
-                    nodeid: 1
-                    ring0_addr: 192.0.2.5
-                }
-                node {
-                    name: bob
-                    nodeid: 2
-                    ring0_addr: 192.0.2.6
-                }
-            }
-            quorum {
-                provider: corosync_votequorum
-                two_node: 1
-            }
-            logging {
-                to_syslog: no
-                to_logfile: yes
-                logfile: /var/log/corosync.log
-            }
-            system {
-                move_to_root_cgroup: no
-            }
-            resources {
-                watchdog_device: off
-            }
-            """;
+      totem {
+          version: 2
+          cluster_name: bench
+          crypto_cipher: aes256
+          crypto_hash: sha256
+      }
+      nodelist {
+          node {
+              name: alice
+              nodeid: 1
+              ring0_addr: 192.0.2.5
+          }
+          node {
+              name: bob
+              nodeid: 2
+              ring0_addr: 192.0.2.6
+          }
+      }
+      quorum {
+          provider: corosync_votequorum
+          two_node: 1
+      }
+      logging {
+          to_syslog: no
+          to_logfile: yes
+          logfile: /var/log/corosync.log
+      }
+      system {
+          move_to_root_cgroup: no
+      }
+      resources {
+          watchdog_device: off
+      }
+      """;
 
   /** Stickiness corresponds to "auto_failback off". */
   private static final String CONFIGURATION =
       """
-            <configuration>
-              <crm_config>
-                <cluster_property_set id="options">
-                  <nvpair id="fencing" name="stonith-enabled" value="false"/>
-                </cluster_property_set>
-              </crm_config>
-              <rsc_defaults>
-                <meta_attributes id="defaults">
-                  <nvpair id="stickiness" name="resource-stickiness" value="100"/>
-                </meta_attributes>
-              </rsc_defaults>
-              <resources>
-                <group id="%s">
-                  <primitive id="address" class="ocf" provider="heartbeat" type="IPaddr2">
-                    <instance_attributes id="address-parameters">
-                      <nvpair id="ip" name="ip" value="%s"/>
-                      <nvpair id="netmask" name="cidr_netmask" value="24"/>
-                      <nvpair id="nic" name="nic" value="eth0"/>
-                    </instance_attributes>
-                    <operations><op id="address-op" name="monitor" interval="10s"/></operations>
-                  </primitive>
-                  <primitive id="files" class="ocf" provider="heartbeat" type="Filesystem">
-                    <instance_attributes id="files-parameters">
-                      <nvpair id="device" name="device" value="%s"/>
-                      <nvpair id="directory" name="directory" value="%s"/>
-                      <nvpair id="fstype" name="fstype" value="ext4"/>
-                    </instance_attributes>
-                    <operations><op id="files-op" name="monitor" interval="10s"/></operations>
-                  </primitive>
-                  <primitive id="service" class="lsb" type="%s">
-                    <operations><op id="service-op" name="monitor" interval="10s"/></operations>
-                  </primitive>
-                </group>
-              </resources>
-            </configuration>
-            """;
+      <configuration>
+        <crm_config>
+          <cluster_property_set id="options">
+            <nvpair id="fencing" name="stonith-enabled" value="false"/>
+          </cluster_property_set>
+        </crm_config>
+        <rsc_defaults>
+          <meta_attributes id="defaults">
+            <nvpair id="stickiness" name="resource-stickiness" value="100"/>
+          </meta_attributes>
+        </rsc_defaults>
+        <resources>
+          <group id="%s">
+            <primitive id="address" class="ocf" provider="heartbeat" type="IPaddr2">
+              <instance_attributes id="address-parameters">
+                <nvpair id="ip" name="ip" value="%s"/>
+                <nvpair id="netmask" name="cidr_netmask" value="24"/>
+                <nvpair id="nic" name="nic" value="eth0"/>
+              </instance_attributes>
+              <operations><op id="address-op" name="monitor" interval="10s"/></operations>
+            </primitive>
+            <primitive id="files" class="ocf" provider="heartbeat" type="Filesystem">
+              <instance_attributes id="files-parameters">
+                <nvpair id="device" name="device" value="%s"/>
+                <nvpair id="directory" name="directory" value="%s"/>
+                <nvpair id="fstype" name="fstype" value="ext4"/>
+              </instance_attributes>
+              <operations><op id="files-op" name="monitor" interval="10s"/></operations>
+            </primitive>
+            <primitive id="service" class="lsb" type="%s">
+              <operations><op id="service-op" name="monitor" interval="10s"/></operations>
+            </primitive>
+          </group>
+        </resources>
+      </configuration>
+      """;
 
   /** Lab hosts share /dev/shm and most of /var/lib with the machine, so each mounts its own. */
   private static final String BOOT =
       """
-            set -e
-            mount -t tmpfs tmpfs /dev/shm
-            for name in corosync pacemaker; do
-                mkdir -p /var/lib/heartbeat/$name
-                mount --bind /var/lib/heartbeat/$name /var/lib/$name
-            done
-            install -d -o hacluster -g haclient -m 770 /var/log/pacemaker \\
-                /var/lib/pacemaker/{blackbox,cib,cores,pengine}
-            corosync
-            exec pacemakerd
-            """;
+      set -e
+      mount -t tmpfs tmpfs /dev/shm
+      for name in corosync pacemaker; do
+          mkdir -p /var/lib/heartbeat/$name
+          mount --bind /var/lib/heartbeat/$name /var/lib/$name
+      done
+      install -d -o hacluster -g haclient -m 770 /var/log/pacemaker \\
+          /var/lib/pacemaker/{blackbox,cib,cores,pengine}
+      corosync
+      exec pacemakerd
+      """;
 
   private static final int KEY_BYTES = 256;
 
@@ -141,10 +141,8 @@ final class PacemakerManager implements ClusterManager {
   public boolean isIdle(Lab lab) {
     String controller = controllerName(lab);
     return lab.hosts().stream()
-        .allMatch(
-            host ->
-                controllerState(host)
-                    .equals(host.name().equals(controller) ? "S_IDLE" : "S_NOT_DC"));
+        .allMatch(host ->
+            controllerState(host).equals(host.name().equals(controller) ? "S_IDLE" : "S_NOT_DC"));
   }
 
   private static String controllerName(Lab lab) {

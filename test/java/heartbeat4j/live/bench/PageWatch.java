@@ -46,13 +46,12 @@ final class PageWatch implements AutoCloseable {
     PageWatch watch = new PageWatch(address);
     // The executors create their threads on demand, so these inherit the client's network.
     var _ =
-        client.inNetwork(
-            () ->
-                watch.timer.scheduleAtFixedRate(
-                    () -> watch.requests.execute(watch::request),
-                    0,
-                    INTERVAL.toNanos(),
-                    TimeUnit.NANOSECONDS));
+        client.inNetwork(() ->
+            watch.timer.scheduleAtFixedRate(
+                () -> watch.requests.execute(watch::request),
+                0,
+                INTERVAL.toNanos(),
+                TimeUnit.NANOSECONDS));
     return watch;
   }
 

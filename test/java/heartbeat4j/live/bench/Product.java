@@ -79,13 +79,13 @@ enum Product {
         "ha.d/ha.cf",
         READABLE,
         """
-                logfile /var/log/ha-log
-                %s
-                auto_failback on
-                node primary secondary
-                %s
-                %s
-                """
+        logfile /var/log/ha-log
+        %s
+        auto_failback on
+        node primary secondary
+        %s
+        %s
+        """
             .formatted(
                 settings.heartbeat(),
                 links(host, settings),
@@ -128,17 +128,17 @@ enum Product {
     for (int i = 0; i < settings.addresses().size(); i++) {
       text.append(
           """
-                    vrrp_instance address%d {
-                        state %s
-                        interface eth1
-                        virtual_router_id %d
-                        priority %d
-                        %s
-                        virtual_ipaddress {
-                            %s/24 dev eth0
-                        }
-                    }
-                    """
+          vrrp_instance address%d {
+              state %s
+              interface eth1
+              virtual_router_id %d
+              priority %d
+              %s
+              virtual_ipaddress {
+                  %s/24 dev eth0
+              }
+          }
+          """
               .formatted(
                   i,
                   first ? "MASTER" : "BACKUP",

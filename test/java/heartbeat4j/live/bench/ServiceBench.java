@@ -31,14 +31,14 @@ final class ServiceBench {
       void start(WebPair pair) {
         pair.install(
             """
-                        node alice bob
-                        bcast eth1
-                        keepalive 500ms
-                        deadtime 3600ms
-                        auto_failback on
-                        flap_damping off
-                        track_script chk interval=1s fall=2 pgrep -x nginx
-                        """,
+            node alice bob
+            bcast eth1
+            keepalive 500ms
+            deadtime 3600ms
+            auto_failback on
+            flap_damping off
+            track_script chk interval=1s fall=2 pgrep -x nginx
+            """,
             "alice " + ADDRESS + "/24/eth0\n");
         pair.start();
       }
@@ -52,25 +52,25 @@ final class ServiceBench {
               "ha.d/keepalived.conf",
               "rw-r--r--",
               """
-                            vrrp_script chk {
-                                script "/usr/bin/pgrep -x nginx"
-                                interval 1
-                                fall 2
-                            }
-                            vrrp_instance address {
-                                state %s
-                                interface eth1
-                                virtual_router_id 51
-                                priority %d
-                                advert_int 1
-                                virtual_ipaddress {
-                                    %s/24 dev eth0
-                                }
-                                track_script {
-                                    chk
-                                }
-                            }
-                            """
+              vrrp_script chk {
+                  script "/usr/bin/pgrep -x nginx"
+                  interval 1
+                  fall 2
+              }
+              vrrp_instance address {
+                  state %s
+                  interface eth1
+                  virtual_router_id 51
+                  priority %d
+                  advert_int 1
+                  virtual_ipaddress {
+                      %s/24 dev eth0
+                  }
+                  track_script {
+                      chk
+                  }
+              }
+              """
                   .formatted(first ? "MASTER" : "BACKUP", first ? 150 : 100, ADDRESS));
           host.setDaemon(
               List.of("/usr/sbin/keepalived", "-n", "-l", "-f", "/etc/ha.d/keepalived.conf"));
@@ -119,11 +119,10 @@ final class ServiceBench {
     double missed =
         pair.lab
             .client()
-            .inNetwork(
-                () -> {
-                  pair.stopServing(pair.alice);
-                  return secondsUntilAnswered();
-                });
+            .inNetwork(() -> {
+              pair.stopServing(pair.alice);
+              return secondsUntilAnswered();
+            });
     pair.serve(pair.alice);
     pair.awaitPageOf(ADDRESS, pair.alice);
     return missed;

@@ -36,18 +36,16 @@ final class SpeedPlot {
     Map<Product, Map<Long, Duration>> lines = new EnumMap<>(Product.class);
     table
         .trials()
-        .forEach(
-            (trial, gaps) -> {
-              if (trial.what() == Course.POWER_CUT
-                  && trial.addresses() == 1
-                  && trial.setup() == Trial.Setup.EQUAL) {
-                gaps.forEach(
-                    (product, all) ->
-                        lines
-                            .computeIfAbsent(product, _ -> new TreeMap<>())
-                            .put(trial.beat().toMillis(), SpeedTable.median(all)));
-              }
-            });
+        .forEach((trial, gaps) -> {
+          if (trial.what() == Course.POWER_CUT
+              && trial.addresses() == 1
+              && trial.setup() == Trial.Setup.EQUAL) {
+            gaps.forEach((product, all) ->
+                lines
+                    .computeIfAbsent(product, _ -> new TreeMap<>())
+                    .put(trial.beat().toMillis(), SpeedTable.median(all)));
+          }
+        });
     return new SpeedPlot().draw(lines);
   }
 

@@ -77,15 +77,14 @@ final class SpeedTable {
   /** Each single value, in milliseconds; null where the address did not come back. */
   String json() {
     JsonArray all = new JsonArray();
-    trials.forEach(
-        (trial, gaps) -> {
-          JsonObject one = new JsonObject();
-          one.addProperty("trial", trial.toString());
-          one.addProperty("beat_ms", trial.beat().toMillis());
-          one.addProperty("addresses", trial.addresses());
-          gaps.forEach((product, values) -> one.add(product.toString(), array(values)));
-          all.add(one);
-        });
+    trials.forEach((trial, gaps) -> {
+      JsonObject one = new JsonObject();
+      one.addProperty("trial", trial.toString());
+      one.addProperty("beat_ms", trial.beat().toMillis());
+      one.addProperty("addresses", trial.addresses());
+      gaps.forEach((product, values) -> one.add(product.toString(), array(values)));
+      all.add(one);
+    });
     return new GsonBuilder().serializeNulls().setPrettyPrinting().create().toJson(all) + "\n";
   }
 

@@ -28,42 +28,42 @@ final class ThroughputBench {
 
   private static final String SERVICES =
       """
-            checkinterval = 1
-            checktimeout = 2
-            virtual = 198.51.100.100:80
-                real = 192.0.2.7:80 masq
-                real = 192.0.2.8:80 masq
-                service = http
-                request = "/"
-                scheduler = rr
-            """;
+      checkinterval = 1
+      checktimeout = 2
+      virtual = 198.51.100.100:80
+          real = 192.0.2.7:80 masq
+          real = 192.0.2.8:80 masq
+          service = http
+          request = "/"
+          scheduler = rr
+      """;
 
   /** One thread per CPU (its default), no log, and no ACK that can travel with data instead. */
   private static final String HAPROXY_CFG =
       """
-            global
-                maxconn 1000
-            listen web
-                bind :80
-                mode tcp
-                balance roundrobin
-                option tcp-smart-accept
-                option tcp-smart-connect
-                option httpchk GET /
-                timeout check 2s
-                timeout connect 5s
-                timeout client 30s
-                timeout server 30s
-                server web1 192.0.2.7:80 check inter 1s
-                server web2 192.0.2.8:80 check inter 1s
-            """;
+      global
+          maxconn 1000
+      listen web
+          bind :80
+          mode tcp
+          balance roundrobin
+          option tcp-smart-accept
+          option tcp-smart-connect
+          option httpchk GET /
+          timeout check 2s
+          timeout connect 5s
+          timeout client 30s
+          timeout server 30s
+          server web1 192.0.2.7:80 check inter 1s
+          server web2 192.0.2.8:80 check inter 1s
+      """;
 
   private static final String NGINX_SERVER =
       """
-            listen 80 backlog=4096;
-            keepalive_requests 100000000;
-            location / { return 200 "%s\\n"; }
-            """;
+      listen 80 backlog=4096;
+      keepalive_requests 100000000;
+      location / { return 200 "%s\\n"; }
+      """;
 
   private final Lab lab;
   private final LabHost proxy;

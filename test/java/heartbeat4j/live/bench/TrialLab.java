@@ -46,13 +46,12 @@ final class TrialLab implements AutoCloseable {
   /** Waits until all labs have been ready for a round for that long, or until the timeout. */
   static void awaitStable(Collection<TrialLab> labs, Duration rest) {
     long[] since = {System.nanoTime()};
-    until(
-        () -> {
-          if (!labs.stream().allMatch(TrialLab::isStable)) {
-            since[0] = System.nanoTime();
-          }
-          return System.nanoTime() - since[0] > rest.toNanos();
-        });
+    until(() -> {
+      if (!labs.stream().allMatch(TrialLab::isStable)) {
+        since[0] = System.nanoTime();
+      }
+      return System.nanoTime() - since[0] > rest.toNanos();
+    });
   }
 
   private boolean isStable() {

@@ -25,51 +25,51 @@ record WebGroup(Lab lab, String device, FileChannel deviceHandle) implements Aut
   /** The image is in memory, so that other I/O on the machine does not delay a mount. */
   private static final String CREATE_DISK =
       """
-            set -e
-            directory=$(mktemp -d -p /dev/shm)
-            trap 'rm -r "$directory"' EXIT
-            mkdir "$directory/files"
-            echo page >"$directory/files/index.html"
-            mkfs.ext4 -q -d "$directory/files" "$directory/image" 16M >/dev/null
-            losetup --find --show "$directory/image"
-            """;
+      set -e
+      directory=$(mktemp -d -p /dev/shm)
+      trap 'rm -r "$directory"' EXIT
+      mkdir "$directory/files"
+      echo page >"$directory/files/index.html"
+      mkfs.ext4 -q -d "$directory/files" "$directory/image" 16M >/dev/null
+      losetup --find --show "$directory/image"
+      """;
 
   private static final String INIT_SCRIPT =
       """
-            #!/bin/sh
-            running() { [ -s /run/nginx.pid ] && read -r pid </run/nginx.pid && kill -0 "$pid"; }
-            case $1 in
-            start) running || nginx -c /etc/ha.d/nginx.conf -e /var/log/nginx.log ;;
-            stop)
-                if running; then kill "$pid"; fi
-                while running; do sleep 0.005; done
-                ;;
-            status) if running; then echo running; else echo stopped; exit 3; fi ;;
-            *) exit 2 ;;
-            esac
-            """;
+      #!/bin/sh
+      running() { [ -s /run/nginx.pid ] && read -r pid </run/nginx.pid && kill -0 "$pid"; }
+      case $1 in
+      start) running || nginx -c /etc/ha.d/nginx.conf -e /var/log/nginx.log ;;
+      stop)
+          if running; then kill "$pid"; fi
+          while running; do sleep 0.005; done
+          ;;
+      status) if running; then echo running; else echo stopped; exit 3; fi ;;
+      *) exit 2 ;;
+      esac
+      """;
 
   /** Prints the microseconds for starting and for stopping the file system and the service. */
   private static final String TIME_SCRIPTS =
       """
-            set -e
-            export OCF_ROOT=/usr/lib/ocf OCF_RESOURCE_INSTANCE=files
-            export OCF_RESKEY_device=$1 OCF_RESKEY_directory=$2 OCF_RESKEY_fstype=ext4
-            agent=$OCF_ROOT/resource.d/heartbeat/Filesystem service=/etc/init.d/$3
-            {
-                begin=${EPOCHREALTIME/[.,]/}
-                $agent start
-                $service start
-                started=${EPOCHREALTIME/[.,]/}
-                # nginx can miss a SIGTERM that arrives while it is still starting.
-                curl --silent --fail --max-time 10 --noproxy '*' http://127.0.0.1/
-                stopping=${EPOCHREALTIME/[.,]/}
-                $service stop
-                $agent stop
-                stopped=${EPOCHREALTIME/[.,]/}
-            } >/var/log/scripts.log 2>&1
-            echo $((started - begin)) $((stopped - stopping))
-            """;
+      set -e
+      export OCF_ROOT=/usr/lib/ocf OCF_RESOURCE_INSTANCE=files
+      export OCF_RESKEY_device=$1 OCF_RESKEY_directory=$2 OCF_RESKEY_fstype=ext4
+      agent=$OCF_ROOT/resource.d/heartbeat/Filesystem service=/etc/init.d/$3
+      {
+          begin=${EPOCHREALTIME/[.,]/}
+          $agent start
+          $service start
+          started=${EPOCHREALTIME/[.,]/}
+          # nginx can miss a SIGTERM that arrives while it is still starting.
+          curl --silent --fail --max-time 10 --noproxy '*' http://127.0.0.1/
+          stopping=${EPOCHREALTIME/[.,]/}
+          $service stop
+          $agent stop
+          stopped=${EPOCHREALTIME/[.,]/}
+      } >/var/log/scripts.log 2>&1
+      echo $((started - begin)) $((stopped - stopping))
+      """;
 
   /** The run time of the scripts that both cluster managers call. */
   record ScriptTimes(double startMillis, double stopMillis) {}

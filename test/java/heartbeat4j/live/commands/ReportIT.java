@@ -26,10 +26,10 @@ class ReportIT {
 
   private static final String TALKATIVE =
       """
-            #!/bin/sh
-            echo "login with $1 rejected" >&2
-            exit 1
-            """;
+      #!/bin/sh
+      echo "login with $1 rejected" >&2
+      exit 1
+      """;
 
   @Test
   void reportHasEveryReachableNodeAndNoSecret() throws IOException {

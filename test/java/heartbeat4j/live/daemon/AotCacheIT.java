@@ -20,24 +20,24 @@ class AotCacheIT {
   /** Records a cache at once, and runs the given command when it is to verify one. */
   private static final String RECORDING_JAVA =
       """
-            #!/bin/sh
-            for option; do
-                case $option in
-                -XX:AOTCacheOutput=*) echo recorded >"${option#*=}" ;;
-                -XX:AOTCache=*) echo "loading ${option##*/}" ;;
-                -XX:AOTMode=on) %s ;;
-                esac
-            done
-            """;
+      #!/bin/sh
+      for option; do
+          case $option in
+          -XX:AOTCacheOutput=*) echo recorded >"${option#*=}" ;;
+          -XX:AOTCache=*) echo "loading ${option##*/}" ;;
+          -XX:AOTMode=on) %s ;;
+          esac
+      done
+      """;
 
   /** Ignores SIGTERM and leaves an unfinished cache. */
   private static final String HANGING_JAVA =
       """
-            #!/bin/sh
-            trap '' TERM
-            : >/var/lib/heartbeat/copy/lib/training.aot.d/commands.aot
-            exec sleep 4242
-            """;
+      #!/bin/sh
+      trap '' TERM
+      : >/var/lib/heartbeat/copy/lib/training.aot.d/commands.aot
+      exec sleep 4242
+      """;
 
   @Test
   void onlyVerifiedCachesAreInstalledAndAFailedRunLeavesThePreviousOnes() {

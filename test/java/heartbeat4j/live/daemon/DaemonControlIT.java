@@ -133,14 +133,14 @@ class DaemonControlIT {
           "etc/resource.d/Web",
           "rwxr-xr-x",
           """
-                    #!/bin/sh
-                    [ -e %1$s/quick ] && seconds=0 || seconds=600
-                    echo "$1 $$" >>%1$s/calls
-                    case $1 in
-                    status) echo stopped; exit 3 ;;
-                    start) sleep $seconds ;;
-                    esac
-                    """
+          #!/bin/sh
+          [ -e %1$s/quick ] && seconds=0 || seconds=600
+          echo "$1 $$" >>%1$s/calls
+          case $1 in
+          status) echo stopped; exit 3 ;;
+          start) sleep $seconds ;;
+          esac
+          """
               .formatted(sandbox.directory));
       sandbox.start();
       Await.until(

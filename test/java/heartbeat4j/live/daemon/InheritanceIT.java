@@ -20,21 +20,21 @@ class InheritanceIT {
   /** Inspects child processes, because a shell changes some of these settings for itself. */
   private static final String REPORTER =
       """
-            #!/bin/sh
-            [ "$1" = start ] || exit 0
-            {
-                echo "blocked" $(grep SigBlk /proc/self/status)
-                echo "ignored" $(grep SigIgn /proc/self/status)
-                echo "umask $(umask)"
-                echo "files $(ulimit -Sn)"
-                echo "descriptors" $(ls /proc/self/fd)
-                echo "nice $(nice)"
-                echo "class" $(cut -d' ' -f41 /proc/self/stat)
-                echo "oom $(cat /proc/self/oom_score_adj)"
-                echo "secret ${SECRET-none}"
-            } >>/var/log/inherited
-            touch /var/log/reported
-            """;
+      #!/bin/sh
+      [ "$1" = start ] || exit 0
+      {
+          echo "blocked" $(grep SigBlk /proc/self/status)
+          echo "ignored" $(grep SigIgn /proc/self/status)
+          echo "umask $(umask)"
+          echo "files $(ulimit -Sn)"
+          echo "descriptors" $(ls /proc/self/fd)
+          echo "nice $(nice)"
+          echo "class" $(cut -d' ' -f41 /proc/self/stat)
+          echo "oom $(cat /proc/self/oom_score_adj)"
+          echo "secret ${SECRET-none}"
+      } >>/var/log/inherited
+      touch /var/log/reported
+      """;
 
   @Test
   void theDaemonKeepsItsPrivilegesAndItsEnvironmentToItself() {
@@ -78,16 +78,16 @@ class InheritanceIT {
 
     assertEquals(
         """
-                    blocked SigBlk: 0000000000000000
-                    ignored SigIgn: 0000000000000000
-                    umask 0022
-                    files 500
-                    descriptors 0 1 2 3
-                    nice 0
-                    class 0
-                    oom 0
-                    secret none
-                    """,
+        blocked SigBlk: 0000000000000000
+        ignored SigIgn: 0000000000000000
+        umask 0022
+        files 500
+        descriptors 0 1 2 3
+        nice 0
+        class 0
+        oom 0
+        secret none
+        """,
         // Masks the two signals that the C library reserves.
         host.log("inherited").replaceAll("0000000[01][08]0000000", "0".repeat(16)));
     // The daemon handles a signal that was ignored when it started.
@@ -99,10 +99,10 @@ class InheritanceIT {
 
   private static final String OOM_REPORTER =
       """
-            #!/bin/sh
-            case $1 in start | respawn) cat /proc/self/oom_score_adj >"/var/log/oom-$1" ;; esac
-            [ "$1" != respawn ] || exit 100
-            """;
+      #!/bin/sh
+      case $1 in start | respawn) cat /proc/self/oom_score_adj >"/var/log/oom-$1" ;; esac
+      [ "$1" != respawn ] || exit 100
+      """;
 
   private static void onlyTheDaemonIsProtectedFromTheOomKiller(Cluster cluster, LabHost host) {
     cluster.lab.await(

@@ -13,17 +13,17 @@ import org.junit.jupiter.api.Test;
 class LockOutIT {
   private static final String HOLD =
       """
-            import socket, sys, time
-            held = []
-            while True:
-                for path in sys.argv[1:]:
-                    one = socket.socket(socket.AF_UNIX)
-                    one.connect(path)
-                    held.append(one)
-                if len(held) == 400:
-                    print("held", flush=True)
-                    time.sleep(600)
-            """;
+      import socket, sys, time
+      held = []
+      while True:
+          for path in sys.argv[1:]:
+              one = socket.socket(socket.AF_UNIX)
+              one.connect(path)
+              held.append(one)
+          if len(held) == 400:
+              print("held", flush=True)
+              time.sleep(600)
+      """;
 
   @Test
   void rootCanStillQueryAndControlTheDaemon() {

@@ -19,10 +19,10 @@ import org.junit.jupiter.api.io.TempDir;
 class RespawnAndWatchdogIT {
   private static final String PROGRAM =
       """
-            #!/bin/sh
-            echo "$$ $(id -un) $HA_SITE" >>%s
-            exec sleep 100000
-            """;
+      #!/bin/sh
+      echo "$$ $(id -un) $HA_SITE" >>%s
+      exec sleep 100000
+      """;
 
   private static String program(Sandbox sandbox, String name) {
     Path log = sandbox.directory.resolve(name + ".log");
@@ -105,10 +105,10 @@ class RespawnAndWatchdogIT {
       sandbox.write("fails", "rwxr-xr-x", "#!/bin/sh\necho refused >&2\nexit 1\n");
       String lines =
           """
-                    respawn root %1$s hunter2
-                    notify %2$s hunter2
-                    track_script check weight=1 %2$s hunter2
-                    """
+          respawn root %1$s hunter2
+          notify %2$s hunter2
+          track_script check weight=1 %2$s hunter2
+          """
               .formatted(program(sandbox, "helper"), sandbox.directory.resolve("fails"));
       sandbox.write("etc/ha.cf", "rw-------", sandbox.haCf() + lines);
       sandbox.start();

@@ -23,10 +23,10 @@ public class ThreeNodesIT {
   private static final List<String> NAMES = List.of("alpha", "beta", "gamma");
   public static final String RESOURCES =
       """
-            alpha,gamma,beta 198.51.100.100/24/eth0 Svc::a
-            beta Svc::b
-            gamma Svc::c
-            """;
+      alpha,gamma,beta 198.51.100.100/24/eth0 Svc::a
+      beta Svc::b
+      gamma Svc::c
+      """;
 
   public static Lab build(String members, String failback, String resources) {
     return build(1, members, failback, resources);

@@ -18,12 +18,12 @@ public final class BlackBox implements AutoCloseable {
   private static final String FENCED = PowerSwitch.LINE + "\nfence_delay 1";
   private static final String DIRECTIVES =
       """
-            monitor Svc::web interval=1s timeout=20s fall=1 restart=0
-            monitor 198.51.100.100/24/eth0 interval=1s timeout=20s fall=1
-            debugfile /var/log/ha-debug
-            flap_damping off
-            env STOPRETRYMAX=2
-            """;
+      monitor Svc::web interval=1s timeout=20s fall=1 restart=0
+      monitor 198.51.100.100/24/eth0 interval=1s timeout=20s fall=1
+      debugfile /var/log/ha-debug
+      flap_damping off
+      env STOPRETRYMAX=2
+      """;
 
   /** How long a fault outlasts a takeover: ten records of an old owner that still writes. */
   private static final Duration AFTER_TAKEOVER = Duration.ofMillis(500);
@@ -94,9 +94,9 @@ public final class BlackBox implements AutoCloseable {
   /** The second line has no address, whose conflict detection would protect the disk. */
   private String haresources() {
     return """
-        %1$s %2$s %4$s Writer::disk Svc::db
-        %1$s %3$s %4$s Writer::disk Svc::web
-        """
+    %1$s %2$s %4$s Writer::disk Svc::db
+    %1$s %3$s %4$s Writer::disk Svc::web
+    """
         .formatted(preferred, dbGroup(), webGroup(), SharedDisk.RESOURCE);
   }
 

@@ -58,16 +58,16 @@ public final class DiskCluster implements AutoCloseable {
     List<String> owners = names.stream().filter(n -> !directives.contains("witness " + n)).toList();
     String config =
         """
-                logfile /var/log/ha-log
-                bcast eth0
-                keepalive 200ms
-                warntime 1
-                deadtime 2
-                initdead 60
-                auto_failback off
-                node %s
-                %s
-                """
+        logfile /var/log/ha-log
+        bcast eth0
+        keepalive 200ms
+        warntime 1
+        deadtime 2
+        initdead 60
+        auto_failback off
+        node %s
+        %s
+        """
             .formatted(String.join(" ", owners), directives);
     try {
       Files.createFile(disk);
@@ -120,18 +120,17 @@ public final class DiskCluster implements AutoCloseable {
 
   /** Boots the host and starts its daemon, as far as they are down. */
   void revive(LabHost host) {
-    power.exclusively(
-        () -> {
-          if (host.power().equals("off")) {
-            host.powerOn();
-          }
-          if (!daemonRuns(host)) {
-            // Fails if the host has just rebooted itself; the next round repeats it.
-            // A JVM that crashes writes its report to the working directory.
-            String daemon = Program.HEARTBEAT4J.daemon();
-            lab.script("start", host.name(), "env", "-C", "/var/log", daemon, "-f");
-          }
-        });
+    power.exclusively(() -> {
+      if (host.power().equals("off")) {
+        host.powerOn();
+      }
+      if (!daemonRuns(host)) {
+        // Fails if the host has just rebooted itself; the next round repeats it.
+        // A JVM that crashes writes its report to the working directory.
+        String daemon = Program.HEARTBEAT4J.daemon();
+        lab.script("start", host.name(), "env", "-C", "/var/log", daemon, "-f");
+      }
+    });
   }
 
   /** Starts no process, unlike {@link LabHost#daemonRuns}: every recovery polls it. */

@@ -97,9 +97,8 @@ class FaultSeriesIT {
       for (ArpWatch watch : watches.values()) {
         AnswerTimeline.Part seen = watch.since(begin);
         String context = step + "\n" + seen + "\n" + series.replay(step) + "\n";
-        Safety.check(
-            () ->
-                assertEquals(Duration.ZERO, seen.overlapTime(), () -> context + lab.diagnostics()));
+        Safety.check(() ->
+            assertEquals(Duration.ZERO, seen.overlapTime(), () -> context + lab.diagnostics()));
       }
     }
   }

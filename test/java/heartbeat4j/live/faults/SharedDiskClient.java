@@ -50,13 +50,12 @@ final class SharedDiskClient {
   private Thread repeat(Duration interval, Runnable action) {
     return Thread.ofPlatform()
         .daemon()
-        .start(
-            () -> {
-              while (!stopped) {
-                action.run();
-                LockSupport.parkNanos(interval.toNanos());
-              }
-            });
+        .start(() -> {
+          while (!stopped) {
+            action.run();
+            LockSupport.parkNanos(interval.toNanos());
+          }
+        });
   }
 
   private void watch() {

@@ -107,9 +107,9 @@ class SharedDiskIT {
   /** A rule for the switch's table that {@link Lab#setPacketLoss} creates. */
   private static String loss(Lab lab, LabHost from, LabHost to, int period) {
     return """
-        add rule bridge loss forward ip saddr %s oifname p%de0 udp dport 694 \
-        numgen inc mod %d < 3 counter name lost drop
-        """
+    add rule bridge loss forward ip saddr %s oifname p%de0 udp dport 694 \
+    numgen inc mod %d < 3 counter name lost drop
+    """
         .formatted(from.address(), lab.hosts().indexOf(to) + 1, period);
   }
 }

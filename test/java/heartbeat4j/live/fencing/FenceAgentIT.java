@@ -22,10 +22,10 @@ class FenceAgentIT {
   private static final String WRONG_PASSWORD = "wrong-secret";
   private static final String IPMITOOL =
       """
-            #!/bin/sh
-            if [ -e /etc/ha.d/slow ]; then sleep 11; touch /var/log/delayed; fi
-            exec /usr/bin/ipmitool "$@"
-            """;
+      #!/bin/sh
+      if [ -e /etc/ha.d/slow ]; then sleep 11; touch /var/log/delayed; fi
+      exec /usr/bin/ipmitool "$@"
+      """;
   private static final String LINE =
       "fence_agent %s fence_ipmilan ip=%s ipport=%d lanplus=1 cipher=3 username=admin"
           + " password=%s";
@@ -33,41 +33,41 @@ class FenceAgentIT {
   /** Like many real ones, this BMC refuses to power off a machine that is off. */
   private static final String BMC =
       """
-            cd "$0" || exit 1
-            echo "$1" >power
-            : >requests
-            cat >chassis <<END
-            #!/bin/sh
-            cd $PWD
-            case "\\$1 \\$2" in
-            "get power") echo "power:\\$(cat power)" ;;
-            "set power")
-                [ "\\$3\\$(cat power)" != 00 ] || exit 1
-                echo "\\$3" >>requests
-                echo "\\$3" >power ;;
-            esac
-            END
-            chmod +x chassis
-            cat >lan.conf <<END
-            name "bmc"
-            set_working_mc 0x20
-            startlan 1
-             addr $2 623
-             priv_limit admin
-             allowed_auths_user md5
-             allowed_auths_admin md5
-             guid 00112233445566778899aabbccddeeff
-            endlan
-            chassis_control "$PWD/chassis"
-            user 2 true "admin" "$3" admin 10 md5
-            END
-            cat >commands <<END
-            mc_setbmc 0x20
-            mc_add 0x20 0 no-device-sdrs 0x23 9 8 0x9f 0x1291 0xf02
-            mc_enable 0x20
-            END
-            exec ipmi_sim -n -c lan.conf -f commands -s .
-            """;
+      cd "$0" || exit 1
+      echo "$1" >power
+      : >requests
+      cat >chassis <<END
+      #!/bin/sh
+      cd $PWD
+      case "\\$1 \\$2" in
+      "get power") echo "power:\\$(cat power)" ;;
+      "set power")
+          [ "\\$3\\$(cat power)" != 00 ] || exit 1
+          echo "\\$3" >>requests
+          echo "\\$3" >power ;;
+      esac
+      END
+      chmod +x chassis
+      cat >lan.conf <<END
+      name "bmc"
+      set_working_mc 0x20
+      startlan 1
+       addr $2 623
+       priv_limit admin
+       allowed_auths_user md5
+       allowed_auths_admin md5
+       guid 00112233445566778899aabbccddeeff
+      endlan
+      chassis_control "$PWD/chassis"
+      user 2 true "admin" "$3" admin 10 md5
+      END
+      cat >commands <<END
+      mc_setbmc 0x20
+      mc_add 0x20 0 no-device-sdrs 0x23 9 8 0x9f 0x1291 0xf02
+      mc_enable 0x20
+      END
+      exec ipmi_sim -n -c lan.conf -f commands -s .
+      """;
 
   @BeforeEach
   void needTools() {

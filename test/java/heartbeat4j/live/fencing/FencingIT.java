@@ -27,9 +27,9 @@ class FencingIT {
   /** Logs each fencing result with its time. */
   private static final String HANDLER =
       """
-            #!/bin/sh
-            echo "$(date +%s.%N) $HA_node $HA_result" >>/var/log/stonith
-            """;
+      #!/bin/sh
+      echo "$(date +%s.%N) $HA_node $HA_result" >>/var/log/stonith
+      """;
 
   private static Cluster cluster(Pair pair, String... lines) {
     Cluster cluster = Cluster.build(pair, "off", 1, lines);

@@ -93,11 +93,11 @@ class FencingPageIT {
     Files.writeString(script, block("text /usr/local/sbin/fence"));
     String bmc =
         """
-                #!/bin/sh
-                cd %s && echo "$*" >>asked
-                case $* in *status) ;; *) exit 1 ;; esac
-                [ "$(grep -c status asked)" = 2 ] && echo Chassis Power is off || echo is on
-                """;
+        #!/bin/sh
+        cd %s && echo "$*" >>asked
+        case $* in *status) ;; *) exit 1 ;; esac
+        [ "$(grep -c status asked)" = 2 ] && echo Chassis Power is off || echo is on
+        """;
     Files.writeString(directory.resolve("ipmitool"), bmc.formatted(directory));
 
     run("sh", script.toString(), "bob", "silent for 30 s");

@@ -20,12 +20,12 @@ class ClRespawnIT {
   /** Runs as long as it is given no exit codes, otherwise exits with the next of them. */
   private static final String SCRIPT =
       """
-            #!/bin/sh
-            echo "$$ $PWD $(umask)" >>/var/log/starts
-            [ $# -gt 0 ] || exec sleep 600
-            shift $(($(wc -l </var/log/starts) - 1))
-            exit "$1"
-            """;
+      #!/bin/sh
+      echo "$$ $PWD $(umask)" >>/var/log/starts
+      [ $# -gt 0 ] || exec sleep 600
+      shift $(($(wc -l </var/log/starts) - 1))
+      exit "$1"
+      """;
 
   private static List<String> starts(LabHost host) {
     return host.log("starts").lines().toList();

@@ -31,12 +31,12 @@ class ClStatusIT {
   /** Runs a program for each line of standard input and prints what came of it. */
   private static final String RUN_TABLE =
       """
-            while IFS= read -r row; do
-                echo "### $row"
-                $0 $row 2>/run/cl_status.err; code=$?
-                echo "--- err"; cat /run/cl_status.err; echo "--- exit $code"
-            done
-            """;
+      while IFS= read -r row; do
+          echo "### $row"
+          $0 $row 2>/run/cl_status.err; code=$?
+          echo "--- err"; cat /run/cl_status.err; echo "--- exit $code"
+      done
+      """;
 
   private static final Pattern LOG_HEAD =
       Pattern.compile("(?m)^\\w{3} \\d\\d [\\d:]{8} \\S+ cl_status: \\[\\d+]: ");

@@ -30,22 +30,22 @@ class DopdIT {
    */
   private static final String DRBDADM =
       """
-            #!/bin/sh
-            if [ "$1" = dstate ]; then
-                [ "$2" = newer ] && echo UpToDate/Outdated || echo Outdated/DUnknown
-                [ ! -e /run/mock/connected ] || echo UpToDate/UpToDate
-                exit 0
-            fi
-            echo "$(id -un) $*" >>/run/mock/calls
-            case $2 in
-            exit*) exit "${2#exit}" ;;
-            killed) kill -9 $$ ;;
-            slow)
-                code=/run/mock/code$(grep -c slow /run/mock/calls)
-                until [ -s "$code" ]; do sleep 0.05; done
-                exit "$(cat "$code")" ;;
-            esac
-            """;
+      #!/bin/sh
+      if [ "$1" = dstate ]; then
+          [ "$2" = newer ] && echo UpToDate/Outdated || echo Outdated/DUnknown
+          [ ! -e /run/mock/connected ] || echo UpToDate/UpToDate
+          exit 0
+      fi
+      echo "$(id -un) $*" >>/run/mock/calls
+      case $2 in
+      exit*) exit "${2#exit}" ;;
+      killed) kill -9 $$ ;;
+      slow)
+          code=/run/mock/code$(grep -c slow /run/mock/calls)
+          until [ -s "$code" ]; do sleep 0.05; done
+          exit "$(cat "$code")" ;;
+      esac
+      """;
 
   private static Cluster start(Pair pair, String format) {
     Cluster cluster =

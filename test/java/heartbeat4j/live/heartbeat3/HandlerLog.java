@@ -34,15 +34,15 @@ final class HandlerLog {
           path,
           "rwxr-xr-x",
           """
-                    #!/bin/bash
-                    # dd appends the record in one write, because handlers may run concurrently.
-                    {
-                        echo "%s$EPOCHREALTIME $*"
-                        env
-                    } | dd bs=1M iflag=fullblock status=none >>/var/log/%s
-                    shipped=/etc/ha.d/rc.d/shipped-%s
-                    [ ! -x $shipped ] || exec $shipped "$@"
-                    """
+          #!/bin/bash
+          # dd appends the record in one write, because handlers may run concurrently.
+          {
+              echo "%s$EPOCHREALTIME $*"
+              env
+          } | dd bs=1M iflag=fullblock status=none >>/var/log/%s
+          shipped=/etc/ha.d/rc.d/shipped-%s
+          [ ! -x $shipped ] || exec $shipped "$@"
+          """
               .formatted(BEGIN, FILE, type));
     }
   }

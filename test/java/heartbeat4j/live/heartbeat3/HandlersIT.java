@@ -184,10 +184,8 @@ class HandlersIT {
     List<Run> runs =
         HandlerLog.of(on, type).stream()
             .filter(run -> run.get(name).equals(value))
-            .filter(
-                run ->
-                    type.equals("hb_takeover")
-                        || about.equals(run.get("HA_src") + run.get("HA_node")))
+            .filter(run ->
+                type.equals("hb_takeover") || about.equals(run.get("HA_src") + run.get("HA_node")))
             .toList();
     assertTrue(
         !runs.isEmpty(),

@@ -41,15 +41,15 @@ class HaresourcesIT {
   /** Capitals, tabs, indented and trailing comments, a continuation; init.d and resource.d. */
   private static final String FILE =
       """
-            # who runs what
-              # indented
-            PRIMARY\tSvc::p1 \t Svc::p2   # the pair
-            primary Svc::q1 \\
-            Svc::q2
-            Primary old both
-            primary Text::0 %s
-            secondary Svc::s1
-            """
+      # who runs what
+        # indented
+      PRIMARY\tSvc::p1 \t Svc::p2   # the pair
+      primary Svc::q1 \\
+      Svc::q2
+      Primary old both
+      primary Text::0 %s
+      secondary Svc::s1
+      """
           .formatted(textResources());
 
   private static String textResources() {

@@ -29,13 +29,13 @@ class ObserveIT {
     Lab lab = Lab.up(Pair.BOTH_HEARTBEAT3, 1, names);
     String config =
         """
-                logfile /var/log/ha-log
-                keepalive 500ms
-                warntime 2
-                deadtime 4
-                initdead 30
-                auto_failback on
-                """
+        logfile /var/log/ha-log
+        keepalive 500ms
+        warntime 2
+        deadtime 4
+        initdead 30
+        auto_failback on
+        """
             + media
             + "node primary secondary\n";
     for (LabHost host : lab.hosts()) {

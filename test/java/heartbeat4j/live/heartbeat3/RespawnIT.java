@@ -21,10 +21,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 class RespawnIT {
   private static final String PROGRAM =
       """
-            #!/bin/sh
-            echo "$$ $(id -un) $(ps -o pgid= -p $$ | tr -d ' ') $HA_CURHOST" >>/var/log/respawned
-            exec sleep 100000
-            """;
+      #!/bin/sh
+      echo "$$ $(id -un) $(ps -o pgid= -p $$ | tr -d ' ') $HA_CURHOST" >>/var/log/respawned
+      exec sleep 100000
+      """;
 
   private static List<String> starts(LabHost host) {
     return host.log("respawned").lines().toList();

@@ -27,21 +27,21 @@ class SanityCheckIT {
    */
   private static final String PREPARE =
       """
-            cp -r /usr/lib/heartbeat /run/lib && ln -s /usr/libexec/heartbeat/* /run/lib
-            mount --bind /run/lib /usr/lib/heartbeat
-            touch /run/setting && mount --bind /run/setting /proc/sys/kernel/core_uses_pid
-            mkdir /run/tmp
-            echo "s,/tmp/,/run/tmp/,g; s/keepalive 10ms/keepalive 500ms/" >/run/others
-            mkdir -p /var/lib/heartbeat/cores/hacluster
-            cp "$1/share/heartbeat.init" /etc/init.d/heartbeat
-            echo "HEARTBEAT=$1/bin/heartbeat" >/etc/default/heartbeat
-            for part in Base64MD5Test TestRA IPCtest StonithCheck AppHBCheck LRMTest \\
-                StonithDaemonTest SNMPAgentTest
-            do
-                echo "/^$part\\$/d"
-            done >>/run/others
-            sed -f /run/others %s >/run/check
-            """
+      cp -r /usr/lib/heartbeat /run/lib && ln -s /usr/libexec/heartbeat/* /run/lib
+      mount --bind /run/lib /usr/lib/heartbeat
+      touch /run/setting && mount --bind /run/setting /proc/sys/kernel/core_uses_pid
+      mkdir /run/tmp
+      echo "s,/tmp/,/run/tmp/,g; s/keepalive 10ms/keepalive 500ms/" >/run/others
+      mkdir -p /var/lib/heartbeat/cores/hacluster
+      cp "$1/share/heartbeat.init" /etc/init.d/heartbeat
+      echo "HEARTBEAT=$1/bin/heartbeat" >/etc/default/heartbeat
+      for part in Base64MD5Test TestRA IPCtest StonithCheck AppHBCheck LRMTest \\
+          StonithDaemonTest SNMPAgentTest
+      do
+          echo "/^$part\\$/d"
+      done >>/run/others
+      sed -f /run/others %s >/run/check
+      """
           .formatted(CHECK);
 
   /** Debian's IPaddr has no monitor action, so the script prints this for Heartbeat 3 too. */

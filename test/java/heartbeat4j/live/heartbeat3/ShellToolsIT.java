@@ -50,15 +50,15 @@ class ShellToolsIT {
   /** A handler as operators write them. */
   private static String questionHandler() {
     return """
-        #!/bin/sh
-        . $HA_FUNCS
-        ha_log "info: deadtime is `ha_parameter deadtime`"
-        ha_clustermsg <<-!MSG
-        	t=reply
-        	to=$HA_src
-        	keys=`$HA_NOARCHBIN/ResourceManager allkeys | tr '\\n' ' '`
-        	!MSG
-        """;
+    #!/bin/sh
+    . $HA_FUNCS
+    ha_log "info: deadtime is `ha_parameter deadtime`"
+    ha_clustermsg <<-!MSG
+    	t=reply
+    	to=$HA_src
+    	keys=`$HA_NOARCHBIN/ResourceManager allkeys | tr '\\n' ' '`
+    	!MSG
+    """;
   }
 
   private static void shellFunctionsAnswer(Cluster cluster, LabHost ours) {

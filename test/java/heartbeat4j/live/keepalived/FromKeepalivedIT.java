@@ -35,12 +35,12 @@ class FromKeepalivedIT {
 
   private static final String UNICAST =
       """
-            node alice bob
-            ucast eth1 192.0.2.5
-            ucast eth1 192.0.2.6
-            keepalive 500ms
-            deadtime 3700ms
-            """;
+      node alice bob
+      ucast eth1 192.0.2.5
+      ucast eth1 192.0.2.6
+      keepalive 500ms
+      deadtime 3700ms
+      """;
 
   /** A script has the cloud provider move the address, and retries when the API fails. */
   @ParameterizedTest
@@ -105,16 +105,16 @@ class FromKeepalivedIT {
   private static void importWithMasterScript(WebPair pair) {
     String script =
         """
-                #!/bin/sh
-                id=$(curl -s http://169.254.169.254/metadata/v1/id)
-                for try in 1 2 3 4 5 6 7 8 9 10; do
-                    curl -sf -H 'Authorization: Bearer %s' \\
-                        -d "{\\"type\\":\\"assign\\",\\"droplet_id\\":$id}" \\
-                        %s/v2/reserved_ips/%s/actions && exit 0
-                    sleep 1
-                done
-                exit 1
-                """
+        #!/bin/sh
+        id=$(curl -s http://169.254.169.254/metadata/v1/id)
+        for try in 1 2 3 4 5 6 7 8 9 10; do
+            curl -sf -H 'Authorization: Bearer %s' \\
+                -d "{\\"type\\":\\"assign\\",\\"droplet_id\\":$id}" \\
+                %s/v2/reserved_ips/%s/actions && exit 0
+            sleep 1
+        done
+        exit 1
+        """
             .formatted(LabCloud.TOKEN, LabCloud.API, LabCloud.RESERVED);
     for (LabHost host : pair.lab.hosts()) {
       host.write("ha.d/master.sh", "rwx------", script);
@@ -144,15 +144,15 @@ class FromKeepalivedIT {
         case BY_HAND ->
             pair.install(
                 """
-                                node alice bob
-                                mcast eth0 239.192.0.1 694 1 0
-                                keepalive 500ms
-                                deadtime 3700ms
-                                auto_failback on
-                                flap_damping off
-                                track_interface eth0 eth1
-                                track_script chk_proxy interval=3s fall=1 timeout=30s pidof nginx
-                                """,
+                node alice bob
+                mcast eth0 239.192.0.1 694 1 0
+                keepalive 500ms
+                deadtime 3700ms
+                auto_failback on
+                flap_damping off
+                track_interface eth0 eth1
+                track_script chk_proxy interval=3s fall=1 timeout=30s pidof nginx
+                """,
                 "alice %s/24/eth0:1\nbob %s/24/eth0:2\n".formatted(FIRST, SECOND));
         case IMPORTED ->
             pair.importFrom(
@@ -334,16 +334,16 @@ class FromKeepalivedIT {
       pair.lab.hosts().forEach(FromKeepalivedIT::recordMails);
       pair.install(
           """
-                    node alice bob
-                    mcast eth0 239.192.0.51 694 1 0
-                    keepalive 500ms
-                    deadtime 3700ms
-                    auto_failback off
-                    track_script chk interval=1s timeout=30s pidof nginx
-                    notify_master /etc/ha.d/resource.d/MailTo ops@example.org web start
-                    notify_backup /etc/ha.d/resource.d/MailTo ops@example.org web stop
-                    notify_fault /etc/ha.d/resource.d/MailTo ops@example.org web stop
-                    """,
+          node alice bob
+          mcast eth0 239.192.0.51 694 1 0
+          keepalive 500ms
+          deadtime 3700ms
+          auto_failback off
+          track_script chk interval=1s timeout=30s pidof nginx
+          notify_master /etc/ha.d/resource.d/MailTo ops@example.org web start
+          notify_backup /etc/ha.d/resource.d/MailTo ops@example.org web stop
+          notify_fault /etc/ha.d/resource.d/MailTo ops@example.org web stop
+          """,
           "alice %s/24/eth0\n".formatted(FIRST));
       pair.start();
       pair.awaitPageOf(FIRST, pair.alice);
@@ -389,11 +389,11 @@ class FromKeepalivedIT {
       pair.install(
           UNICAST
               + """
-                            auto_failback on
-                            flap_damping 3 2m
-                            track_script hang interval=1s fall=1 timeout=5s /etc/ha.d/check
-                            track_script chk interval=1s fall=1 timeout=30s pidof nginx
-                            """,
+              auto_failback on
+              flap_damping 3 2m
+              track_script hang interval=1s fall=1 timeout=5s /etc/ha.d/check
+              track_script chk interval=1s fall=1 timeout=30s pidof nginx
+              """,
           "alice %s/24/eth0\n".formatted(FIRST));
       pair.start();
       pair.awaitPageOf(FIRST, pair.alice);

@@ -124,12 +124,11 @@ class KeepalivedDifferentialIT {
   private static void awaitCheckRuns(List<VrrpHost> hosts, Supplier<String> diagnostics) {
     Map<VrrpHost, Map<String, Long>> before = new HashMap<>();
     hosts.stream().filter(VrrpHost::isRunning).forEach(it -> before.put(it, it.checkRuns()));
-    before.forEach(
-        (host, runs) ->
-            Await.until(
-                host.name() + " repeats its checks",
-                diagnostics,
-                () -> areRepeated(runs, host.checkRuns())));
+    before.forEach((host, runs) ->
+        Await.until(
+            host.name() + " repeats its checks",
+            diagnostics,
+            () -> areRepeated(runs, host.checkRuns())));
   }
 
   private static boolean areRepeated(Map<String, Long> before, Map<String, Long> now) {

@@ -29,15 +29,15 @@ final class KeepalivedDump {
    */
   private static final String SCRIPT =
       """
-            ip -batch - <<EOF || exit
-            link add eth0 up type veth peer name eth1
-            link add eth2 up type veth peer name eth3
-            link add last type bridge
-            address add 198.51.100.5/24 dev eth0
-            EOF
-            { keepalived --vrrp -n -l -G -d -i alice -p "$1.pid" -r "$1.vrrp" -f "$1" 2>&1 & } |
-                sed -E '/ Name = last$|Respawning|no configuration to run/q'
-            """;
+      ip -batch - <<EOF || exit
+      link add eth0 up type veth peer name eth1
+      link add eth2 up type veth peer name eth3
+      link add last type bridge
+      address add 198.51.100.5/24 dev eth0
+      EOF
+      { keepalived --vrrp -n -l -G -d -i alice -p "$1.pid" -r "$1.vrrp" -f "$1" 2>&1 & } |
+          sed -E '/ Name = last$|Respawning|no configuration to run/q'
+      """;
 
   private static final Pattern LINE =
       Pattern.compile("\\w+ \\w+ +\\d+ [\\d:]+ \\d+: ( *)(.*?)(?: = (.*?)| ?:)? ?");
@@ -275,13 +275,12 @@ final class KeepalivedDump {
             "Backup", "notify_backup",
             "Fault", "notify_fault",
             "Stop", "notify_stop")
-        .forEach(
-            (state, keyword) -> {
-              for (String text : entry.list(state + " state transition script")) {
-                String[] parts = text.split(", uid:gid ");
-                facts.add(keyword + user(parts[1]) + " " + command(parts[0]));
-              }
-            });
+        .forEach((state, keyword) -> {
+          for (String text : entry.list(state + " state transition script")) {
+            String[] parts = text.split(", uid:gid ");
+            facts.add(keyword + user(parts[1]) + " " + command(parts[0]));
+          }
+        });
     return facts;
   }
 

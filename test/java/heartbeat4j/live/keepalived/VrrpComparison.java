@@ -88,12 +88,11 @@ final class VrrpComparison {
     if (imported.contains(host)) {
       Map<String, List<String>> expected =
           notificationsToCompare(original.get(imported.indexOf(host)), unit);
-      calls.replaceAll(
-          (command, roles) ->
-              roles.size() > expected.getOrDefault(command, List.of()).size()
-                      && isReportedFirstCall(host, unit, command, roles.getFirst())
-                  ? roles.subList(1, roles.size())
-                  : roles);
+      calls.replaceAll((command, roles) ->
+          roles.size() > expected.getOrDefault(command, List.of()).size()
+                  && isReportedFirstCall(host, unit, command, roles.getFirst())
+              ? roles.subList(1, roles.size())
+              : roles);
       calls.values().removeIf(List::isEmpty);
     }
     return calls;

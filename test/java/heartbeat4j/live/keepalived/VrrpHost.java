@@ -18,17 +18,17 @@ import java.util.stream.Collectors;
 final class VrrpHost {
   private static final String CHECK =
       """
-            #!/bin/sh
-            echo "$1" >>/var/log/checks
-            [ ! -e "/etc/ha.d/$1.fails" ]
-            """;
+      #!/bin/sh
+      echo "$1" >>/var/log/checks
+      [ ! -e "/etc/ha.d/$1.fails" ]
+      """;
 
   /** keepalived runs its commands concurrently, so only their process IDs show the order. */
   private static final String RECORD =
       """
-            #!/bin/sh
-            echo "$$ $*" >>/var/log/notifications
-            """;
+      #!/bin/sh
+      echo "$$ $*" >>/var/log/notifications
+      """;
 
   private record Notification(
       long process, String kind, String name, String role, String priority) {

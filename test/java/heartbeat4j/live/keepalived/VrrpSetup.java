@@ -177,17 +177,16 @@ record VrrpSetup(List<Script> scripts, List<Unit> units, boolean unicast, Set<Qu
   String renderScripts(boolean late) {
     return scripts.stream()
         .filter(it -> isLate(it.name()) == late)
-        .map(
-            it ->
-                block(
-                    "vrrp_script " + it.name(),
-                    List.of(
-                        "script \"/etc/ha.d/check " + it.name() + "\"",
-                        "interval " + invalidIf(true, "0", 1),
-                        "timeout 60",
-                        "weight " + it.weight(),
-                        "fall " + invalidIf(it.fall() == 1, "0", it.fall()),
-                        "rise " + it.rise())))
+        .map(it ->
+            block(
+                "vrrp_script " + it.name(),
+                List.of(
+                    "script \"/etc/ha.d/check " + it.name() + "\"",
+                    "interval " + invalidIf(true, "0", 1),
+                    "timeout 60",
+                    "weight " + it.weight(),
+                    "fall " + invalidIf(it.fall() == 1, "0", it.fall()),
+                    "rise " + it.rise())))
         .collect(Collectors.joining());
   }
 

@@ -162,13 +162,12 @@ public final class AnswerTimeline {
     public String toString() {
       String text =
           stretches.stream()
-              .map(
-                  s ->
-                      millis(s.from() - zero)
-                          + " to "
-                          + millis(s.to() - zero)
-                          + ": "
-                          + names(s.owners()))
+              .map(s ->
+                  millis(s.from() - zero)
+                      + " to "
+                      + millis(s.to() - zero)
+                      + ": "
+                      + names(s.owners()))
               .collect(Collectors.joining("\n"));
       return longestPause.isZero()
           ? text

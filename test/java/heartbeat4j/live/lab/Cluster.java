@@ -134,16 +134,16 @@ public final class Cluster implements AutoCloseable {
   /** An ha.cf for two nodes; {@code lines} holds the links and any further directives. */
   public static String config(String failback, String lines) {
     return """
-        logfile /var/log/ha-log
-        debugfile /var/log/ha-debug
-        keepalive 200ms
-        warntime 1
-        deadtime 3
-        initdead 30
-        auto_failback %s
-        %s
-        node primary secondary
-        """
+    logfile /var/log/ha-log
+    debugfile /var/log/ha-debug
+    keepalive 200ms
+    warntime 1
+    deadtime 3
+    initdead 30
+    auto_failback %s
+    %s
+    node primary secondary
+    """
         .formatted(failback, lines);
   }
 

@@ -22,21 +22,21 @@ class HostsIT {
    */
   private static final String FORKING_DAEMON =
       """
-            #!/bin/bash
-            sleep 1000 &
-            echo $! >/run/other.pid
-            until [ "$(cat /proc/$!/comm)" = sleep ]; do :; done
-            [ -p /run/silent ] || mkfifo /run/silent
-            exec 3<>/run/silent
-            for ((i = 0; i < 20000; i++)); do
-                (read -r -t 0.01 -u 3) &
-                (read -r -u 3) &
-                [ $i -lt 20 ] || kill "${helpers[i % 20]}"
-                helpers[i % 20]=$!
-                [ $i != 20 ] || : >/run/ready
-                read -r -t 0.002 -u 3
-            done
-            """;
+      #!/bin/bash
+      sleep 1000 &
+      echo $! >/run/other.pid
+      until [ "$(cat /proc/$!/comm)" = sleep ]; do :; done
+      [ -p /run/silent ] || mkfifo /run/silent
+      exec 3<>/run/silent
+      for ((i = 0; i < 20000; i++)); do
+          (read -r -t 0.01 -u 3) &
+          (read -r -u 3) &
+          [ $i -lt 20 ] || kill "${helpers[i % 20]}"
+          helpers[i % 20]=$!
+          [ $i != 20 ] || : >/run/ready
+          read -r -t 0.002 -u 3
+      done
+      """;
 
   private static boolean reaches(LabHost from, LabHost to) {
     return from.run("ping", "-n", "-c1", "-W1", to.address()).exit() == 0;

@@ -224,9 +224,8 @@ public final class Lab implements AutoCloseable {
   /** The text of an ssh substitute that runs commands on the lab's hosts. */
   public String ssh() {
     StringBuilder text = new StringBuilder("#!/bin/sh\n");
-    environment.forEach(
-        (name, value) ->
-            text.append("export ").append(name).append("='").append(value).append("'\n"));
+    environment.forEach((name, value) ->
+        text.append("export ").append(name).append("='").append(value).append("'\n"));
     return text.append("host=${1#*@}\nshift\nexec bash ")
         .append(SCRIPT)
         .append(" run \"$host\" \"$@\"\n")

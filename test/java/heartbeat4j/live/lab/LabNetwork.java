@@ -24,12 +24,11 @@ public final class LabNetwork {
   }
 
   public <T> T withNetlink(Function<Netlink, T> operation) {
-    return host.inNetwork(
-        () -> {
-          try (Netlink netlink = Netlink.open()) {
-            return operation.apply(netlink);
-          }
-        });
+    return host.inNetwork(() -> {
+      try (Netlink netlink = Netlink.open()) {
+        return operation.apply(netlink);
+      }
+    });
   }
 
   public static <T> T requireSuccess(NetlinkAnswer<T> answer) {
@@ -68,12 +67,11 @@ public final class LabNetwork {
   /** Announces the address on eth0, like a node that has just acquired it. */
   public Outcome announce(String address) {
     InterfaceState eth0 = eth0();
-    return host.inNetwork(
-        () -> {
-          try (Announcer announcer = new Announcer()) {
-            return announcer.announce(eth0, Ip.of(address));
-          }
-        });
+    return host.inNetwork(() -> {
+      try (Announcer announcer = new Announcer()) {
+        return announcer.announce(eth0, Ip.of(address));
+      }
+    });
   }
 
   public AddressChange add(InterfaceAddress address) {

@@ -14,32 +14,32 @@ public final class LabSsh {
 
   private static final String SERVER =
       """
-            HostKey /etc/ssh/lab/host
-            AuthorizedKeysFile /etc/ssh/lab/authorized
-            AuthenticationMethods publickey
-            KexAlgorithms curve25519-sha256
-            StrictModes no
-            UsePAM no
-            PidFile /run/sshd.pid
-            """;
+      HostKey /etc/ssh/lab/host
+      AuthorizedKeysFile /etc/ssh/lab/authorized
+      AuthenticationMethods publickey
+      KexAlgorithms curve25519-sha256
+      StrictModes no
+      UsePAM no
+      PidFile /run/sshd.pid
+      """;
 
   private static final String CLIENT =
       """
-            IdentityFile /etc/ssh/lab/id-%u
-            IdentitiesOnly yes
-            UserKnownHostsFile /dev/null
-            GlobalKnownHostsFile /etc/ssh/lab/known_hosts
-            """;
+      IdentityFile /etc/ssh/lab/id-%u
+      IdentitiesOnly yes
+      UserKnownHostsFile /dev/null
+      GlobalKnownHostsFile /etc/ssh/lab/known_hosts
+      """;
 
   /** Root gets another home, so that the machine's ~/.ssh and login scripts are not read. */
   private static final String ACCOUNTS =
       """
-            sed -i '/^root:/c root:*:0:0::/etc/ssh/lab:/bin/sh' /etc/passwd
-            echo "$0:*:4242:65534::/etc/ssh/lab:/bin/sh" >>/etc/passwd
-            printf '%s:*:20000::::::\\n' root "$0" >/etc/shadow
-            chmod 755 /etc/ssh/lab
-            chown "$0" "/etc/ssh/lab/id-$0"
-            """;
+      sed -i '/^root:/c root:*:0:0::/etc/ssh/lab:/bin/sh' /etc/passwd
+      echo "$0:*:4242:65534::/etc/ssh/lab:/bin/sh" >>/etc/passwd
+      printf '%s:*:20000::::::\\n' root "$0" >/etc/shadow
+      chmod 755 /etc/ssh/lab
+      chown "$0" "/etc/ssh/lab/id-$0"
+      """;
 
   private LabSsh() {}
 
@@ -69,12 +69,11 @@ public final class LabSsh {
     String publicKey = Files.readString(key.resolveSibling("ssh-key.pub"));
     StringBuilder environment = new StringBuilder("SetEnv PATH=/etc/ssh/lab:/usr/bin:/bin");
     lab.hostEnvironment()
-        .forEach(
-            (name, value) -> {
-              if (name.equals("JAVA_HOME") || name.equals("HEARTBEAT_LAZY_JIT")) {
-                environment.append(" \"%s=%s\"".formatted(name, value));
-              }
-            });
+        .forEach((name, value) -> {
+          if (name.equals("JAVA_HOME") || name.equals("HEARTBEAT_LAZY_JIT")) {
+            environment.append(" \"%s=%s\"".formatted(name, value));
+          }
+        });
     for (LabHost host : lab.hosts()) {
       for (String name : List.of("host", "id-root", "id-" + OPERATOR)) {
         host.write("etc/ssh/lab/" + name, "rw-------", Files.readString(key));

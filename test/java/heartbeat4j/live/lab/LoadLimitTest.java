@@ -36,11 +36,10 @@ class LoadLimitTest {
   @Test
   void aTestThatEndsIsReplacedAtAnyLoad() throws Exception {
     loads.add(() -> LOAD_MAX + 1);
-    loads.add(
-        () -> {
-          limit.onTestEnded("test0");
-          return LOAD_MAX + 1;
-        });
+    loads.add(() -> {
+      limit.onTestEnded("test0");
+      return LOAD_MAX + 1;
+    });
 
     limit.admit("further");
 

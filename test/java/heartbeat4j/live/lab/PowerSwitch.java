@@ -20,12 +20,12 @@ public final class PowerSwitch implements AutoCloseable {
 
   private static final String SCRIPT =
       """
-            #!/bin/sh
-            echo "$1: $2" >>/var/log/fence
-            if [ -e /etc/ha.d/fence-fails ]; then echo "the switch is broken" >&2; exit 1; fi
-            request=$(mktemp "/var/log/fence.request.$1.XXXXXX") || exit 1
-            while [ -e "$request" ]; do sleep 0.1; done
-            """;
+      #!/bin/sh
+      echo "$1: $2" >>/var/log/fence
+      if [ -e /etc/ha.d/fence-fails ]; then echo "the switch is broken" >&2; exit 1; fi
+      request=$(mktemp "/var/log/fence.request.$1.XXXXXX") || exit 1
+      while [ -e "$request" ]; do sleep 0.1; done
+      """;
 
   private final Lab lab;
   private final List<String> fencedHosts = new CopyOnWriteArrayList<>();

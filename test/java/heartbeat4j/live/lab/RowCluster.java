@@ -158,9 +158,8 @@ public final class RowCluster implements AutoCloseable {
   /** Asserts that all stops since the mark came before the first start. */
   public void assertStopsBeforeStarts() {
     List<String> actions = moves().stream().map(SvcLog.Line::action).toList();
-    Safety.check(
-        () ->
-            assertEquals(actions.stream().sorted().toList().reversed(), actions, lab::diagnostics));
+    Safety.check(() ->
+        assertEquals(actions.stream().sorted().toList().reversed(), actions, lab::diagnostics));
   }
 
   public long starts() {

@@ -74,14 +74,13 @@ public final class Safety {
   void beginAttempt() {
     assertNotViolated();
     CURRENT.set(this);
-    unchecked.forEach(
-        (subject, overlaps) -> {
-          for (String overlap : overlaps) {
-            fromEarlierAttempts
-                .computeIfAbsent(subject, _ -> new ArrayList<>())
-                .add("in an earlier attempt: " + overlap);
-          }
-        });
+    unchecked.forEach((subject, overlaps) -> {
+      for (String overlap : overlaps) {
+        fromEarlierAttempts
+            .computeIfAbsent(subject, _ -> new ArrayList<>())
+            .add("in an earlier attempt: " + overlap);
+      }
+    });
     unchecked.clear();
   }
 

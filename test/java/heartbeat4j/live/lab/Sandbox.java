@@ -68,16 +68,16 @@ public final class Sandbox implements AutoCloseable {
   /** An ha.cf whose peer never starts. */
   public String haCf() {
     return """
-        logfile %s/ha-log
-        keepalive 200ms
-        warntime 1
-        deadtime 2
-        initdead 4
-        auto_failback on
-        udpport %d
-        ucast lo 127.0.0.1
-        node %s other
-        """
+    logfile %s/ha-log
+    keepalive 200ms
+    warntime 1
+    deadtime 2
+    initdead 4
+    auto_failback on
+    udpport %d
+    ucast lo 127.0.0.1
+    node %s other
+    """
         .formatted(directory, port, host());
   }
 

@@ -21,17 +21,17 @@ public final class WebServer {
         "ha.d/nginx.conf",
         "rw-r--r--",
         """
-                user root;
-                pid /run/nginx.pid;
-                events {}
-                http {
-                    access_log off;
-                %s
-                    server {
-                %s
-                    }
-                }
-                """
+        user root;
+        pid /run/nginx.pid;
+        events {}
+        http {
+            access_log off;
+        %s
+            server {
+        %s
+            }
+        }
+        """
             .formatted(tempPaths, server));
   }
 

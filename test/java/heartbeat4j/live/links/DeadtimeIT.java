@@ -42,16 +42,16 @@ class DeadtimeIT {
 
   private static String config(int deadtime) {
     return """
-        logfile /var/log/ha-log
-        debugfile /var/log/ha-debug
-        keepalive 200ms
-        warntime 2
-        deadtime %d
-        initdead 30
-        auto_failback off
-        bcast eth0
-        node primary secondary
-        """
+    logfile /var/log/ha-log
+    debugfile /var/log/ha-debug
+    keepalive 200ms
+    warntime 2
+    deadtime %d
+    initdead 30
+    auto_failback off
+    bcast eth0
+    node primary secondary
+    """
         .formatted(deadtime);
   }
 }

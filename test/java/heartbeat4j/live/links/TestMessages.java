@@ -71,12 +71,11 @@ final class TestMessages {
     String line = host.name() + " " + message + lengths;
     sent.add(line);
     if (host.program() == Program.HEARTBEAT3) {
-      resends.add(
-          () -> {
-            if (!receivedBy(host).contains(line)) {
-              write(host, message, fields);
-            }
-          });
+      resends.add(() -> {
+        if (!receivedBy(host).contains(line)) {
+          write(host, message, fields);
+        }
+      });
     }
   }
 

@@ -26,11 +26,10 @@ final class ConnectionPool {
     ManualPage section = page.section("Pool connections with PgBouncer");
     localSql(hosts.alice, "alter role shop password 'change-me'");
     // A lab host loses its units at each boot.
-    hosts.runAtEachBoot(
-        host -> {
-          host.run("sh", "-c", WRITE_UNIT, unit).mustSucceed();
-          sh(host, section.blocks("sh both"));
-        });
+    hosts.runAtEachBoot(host -> {
+      host.run("sh", "-c", WRITE_UNIT, unit).mustSucceed();
+      sh(host, section.blocks("sh both"));
+    });
     Guide.follow(section, hosts);
   }
 }

@@ -39,25 +39,25 @@ public class ManualIT {
   /** As on a host that never had the package heartbeat, and with a mail program that only notes. */
   private static final String NEW_HOST =
       """
-            dpkg --purge heartbeat
-            rm -rf /var/lib/systemd/deb-systemd-helper-enabled
-            # The AOT caches take half a minute, so only one host builds them, later.
-            printf '#!/bin/sh\\n' >/usr/bin/nice
-            printf '#!/bin/sh\\ncat >>/var/log/mails\\n' >/usr/sbin/sendmail
-            chmod +x /usr/bin/nice /usr/sbin/sendmail
-            printf 'APT::Get::Assume-Yes 1;\\nAPT::Install-Recommends 0;\\n' >/etc/apt/apt.conf.d/99
-            mv /var/log/heartbeat4j_test.deb /root
-            """;
+      dpkg --purge heartbeat
+      rm -rf /var/lib/systemd/deb-systemd-helper-enabled
+      # The AOT caches take half a minute, so only one host builds them, later.
+      printf '#!/bin/sh\\n' >/usr/bin/nice
+      printf '#!/bin/sh\\ncat >>/var/log/mails\\n' >/usr/sbin/sendmail
+      chmod +x /usr/bin/nice /usr/sbin/sendmail
+      printf 'APT::Get::Assume-Yes 1;\\nAPT::Install-Recommends 0;\\n' >/etc/apt/apt.conf.d/99
+      mv /var/log/heartbeat4j_test.deb /root
+      """;
 
   private static final String WITH_NGINX =
       """
-            mv /var/log/nginx.service %s
-            mkdir -p /var/log/nginx
-            # The page of another web server on this machine would hide that of nginx.
-            rm -f /var/www/html/index.html /var/www/html/index.htm
-            systemctl daemon-reload
-            systemctl enable --now nginx
-            """
+      mv /var/log/nginx.service %s
+      mkdir -p /var/log/nginx
+      # The page of another web server on this machine would hide that of nginx.
+      rm -f /var/www/html/index.html /var/www/html/index.htm
+      systemctl daemon-reload
+      systemctl enable --now nginx
+      """
           .formatted(UNITS);
 
   private static final String WITHOUT_NGINX = "rm /etc/init.d/nginx; systemctl daemon-reload";

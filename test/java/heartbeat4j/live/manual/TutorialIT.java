@@ -25,11 +25,11 @@ import org.junit.jupiter.api.Test;
 class TutorialIT {
   private static final String HA_CF =
       """
-            node primary
-            ucast eth0 198.51.100.5
-            node secondary
-            ucast eth0 198.51.100.6
-            """;
+      node primary
+      ucast eth0 198.51.100.5
+      node secondary
+      ucast eth0 198.51.100.6
+      """;
   private static final String AUTHKEYS = "auth1\n1 sha1 6f1f3e2a0c5b4d79884a3bd0e1c2f59a7b8d6e43\n";
 
   @Test

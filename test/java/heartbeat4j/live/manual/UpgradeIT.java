@@ -32,17 +32,17 @@ class UpgradeIT {
   private static final Path REPORT = Path.of("target/upgrade.txt");
   private static final String HA_CF =
       """
-            logfile /var/log/ha-log
-            debugfile /var/log/ha-debug
-            keepalive 500ms
-            warntime 4
-            deadtime 8
-            initdead 30
-            auto_failback off
-            ucast eth0 198.51.100.5
-            ucast eth0 198.51.100.6
-            node alice bob
-            """;
+      logfile /var/log/ha-log
+      debugfile /var/log/ha-debug
+      keepalive 500ms
+      warntime 4
+      deadtime 8
+      initdead 30
+      auto_failback off
+      ucast eth0 198.51.100.5
+      ucast eth0 198.51.100.6
+      node alice bob
+      """;
   private static final String HARESOURCES = "alice 198.51.100.100/24/eth0 Svc::p\nbob Svc::s\n";
 
   @Test
@@ -77,10 +77,9 @@ class UpgradeIT {
     } catch (AssertionError e) {
       boolean stuck =
           lab.hosts().stream()
-              .anyMatch(
-                  host ->
-                      Heartbeat3Log.corruptedMessages(host) > 0
-                          && host.rscStatus().equals("transition"));
+              .anyMatch(host ->
+                  Heartbeat3Log.corruptedMessages(host) > 0
+                      && host.rscStatus().equals("transition"));
       throw stuck
           ? new ScenarioRetry.LostScriptMessage("the next step of the guide", e.getMessage())
           : e;

@@ -20,13 +20,13 @@ final class LabPrometheus {
   private static final String ADDRESS = "127.0.0.1:9090";
   private static final String CONFIGURATION =
       """
-            global: {scrape_interval: 2s, evaluation_interval: 1s}
-            rule_files: [%s]
-            scrape_configs:
-              - job_name: %s
-                static_configs:
-                  - targets: [%s]
-            """;
+      global: {scrape_interval: 2s, evaluation_interval: 1s}
+      rule_files: [%s]
+      scrape_configs:
+        - job_name: %s
+          static_configs:
+            - targets: [%s]
+      """;
 
   private final LabHost host;
 

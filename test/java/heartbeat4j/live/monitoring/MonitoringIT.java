@@ -40,28 +40,28 @@ class MonitoringIT {
   /** Prints its arguments, and records the descriptors that it has inherited. */
   private static final String DATABASE =
       """
-            #!/bin/sh
-            echo "connecting with $1" >&2
-            case $2 in
-            start) touch /run/db; ls -l /proc/$$/fd >/var/log/descriptors ;;
-            stop) rm -f /run/db ;;
-            status) [ -e /run/db ] && echo running || { echo stopped; exit 3; } ;;
-            esac
-            """;
+      #!/bin/sh
+      echo "connecting with $1" >&2
+      case $2 in
+      start) touch /run/db; ls -l /proc/$$/fd >/var/log/descriptors ;;
+      stop) rm -f /run/db ;;
+      status) [ -e /run/db ] && echo running || { echo stopped; exit 3; } ;;
+      esac
+      """;
 
   private static final String RESOURCES =
       """
-            primary %s/24/eth0 Svc::p director
-            secondary Db::%s Svc::s
-            """
+      primary %s/24/eth0 Svc::p director
+      secondary Db::%s Svc::s
+      """
           .formatted(Cluster.FLOATING, PASSWORD);
 
   private static final String BALANCER =
       """
-            virtual = %s:80
-                real = 198.51.100.254:80 masq
-                checktype = on
-            """
+      virtual = %s:80
+          real = 198.51.100.254:80 masq
+          checktype = on
+      """
           .formatted(Cluster.FLOATING);
 
   /** The status code; 0 without a response. */
@@ -240,9 +240,9 @@ class MonitoringIT {
   private static void logLoadedClasses(LabHost host) {
     String java =
         """
-                #!/bin/sh
-                _JAVA_OPTIONS=-Xlog:class+load:file=/var/log/classes exec %s/bin/java "$@"
-                """;
+        #!/bin/sh
+        _JAVA_OPTIONS=-Xlog:class+load:file=/var/log/classes exec %s/bin/java "$@"
+        """;
     host.write("lib/java/release", "rw-r--r--", "JAVA_VERSION=\"25\"\n");
     host.write("lib/java/bin/java", "rwxr-xr-x", java.formatted(System.getProperty("java.home")));
     host.setDaemon(

@@ -29,29 +29,29 @@ class StatusPageIT {
   /** Prints its arguments. */
   private static final String DATABASE =
       """
-            #!/bin/sh
-            echo "connecting with $1" >&2
-            case $2 in
-            start) sleep 0.3; touch /run/db-$1 ;;
-            stop) rm -f /run/db-$1 ;;
-            status) [ -e /run/db-$1 ] && echo running || { echo stopped; exit 3; } ;;
-            esac
-            """;
+      #!/bin/sh
+      echo "connecting with $1" >&2
+      case $2 in
+      start) sleep 0.3; touch /run/db-$1 ;;
+      stop) rm -f /run/db-$1 ;;
+      status) [ -e /run/db-$1 ] && echo running || { echo stopped; exit 3; } ;;
+      esac
+      """;
 
   private static final String RESOURCES =
       """
-            primary %s/24/eth0 Database::%s Svc::p director
-            secondary Svc::s
-            """
+      primary %s/24/eth0 Database::%s Svc::p director
+      secondary Svc::s
+      """
           .formatted(Cluster.FLOATING, PASSWORD);
 
   private static final String BALANCER =
       """
-            virtual = %s:80
-                real = 198.51.100.21:80 masq 2
-                real = 198.51.100.22:80 masq 1
-                checktype = on
-            """
+      virtual = %s:80
+          real = 198.51.100.21:80 masq 2
+          real = 198.51.100.22:80 masq 1
+          checktype = on
+      """
           .formatted(Cluster.FLOATING);
 
   @Test

@@ -36,20 +36,20 @@ class Arm64IT {
   /** Under emulation, the first run of a code path can stall the daemon for many seconds. */
   private static final String HA_CF =
       """
-            node alice bob
-            ucast eth0 198.51.100.5
-            ucast eth0 198.51.100.6
-            mcast eth0 %s 695 1 0
-            baud 115200
-            serial %s
-            ping %s
-            keepalive 2
-            deadtime 60
-            initdead 1200
-            auto_failback off
-            logfacility local0
-            logfile /var/log/ha-log
-            """
+      node alice bob
+      ucast eth0 198.51.100.5
+      ucast eth0 198.51.100.6
+      mcast eth0 %s 695 1 0
+      baud 115200
+      serial %s
+      ping %s
+      keepalive 2
+      deadtime 60
+      initdead 1200
+      auto_failback off
+      logfacility local0
+      logfile /var/log/ha-log
+      """
           .formatted(MULTICAST_GROUP, CABLE, Lab.ROUTER);
 
   private static final String HARESOURCES =
@@ -58,22 +58,22 @@ class Arm64IT {
   /** Only the runtime of the package depends on the architecture; the guest has Debian's JRE. */
   private static final String PACK_FILES =
       """
-            cd "$0"
-            dpkg-deb -x "$1" guest
-            rm -r guest/usr/lib/heartbeat4j/runtime
-            cd alice/ha.d
-            cp -p --parents ha.cf haresources authkeys resource.d/Svc "$0/guest/etc/ha.d"
-            tar -C "$0/guest" -cf "$0/guest.tar" .
-            """;
+      cd "$0"
+      dpkg-deb -x "$1" guest
+      rm -r guest/usr/lib/heartbeat4j/runtime
+      cd alice/ha.d
+      cp -p --parents ha.cf haresources authkeys resource.d/Svc "$0/guest/etc/ha.d"
+      tar -C "$0/guest" -cf "$0/guest.tar" .
+      """;
 
   private static final String INSTALL =
       """
-            tar -C / -x --keep-directory-symlink --no-overwrite-dir
-            echo watchdog /dev/watchdog >>/etc/ha.d/ha.cf
-            echo HEARTBEAT_LAZY_JIT=1 >/etc/default/heartbeat
-            ln -s %s %s
-            ip address add 2001:db8::6/64 dev eth0 nodad
-            """
+      tar -C / -x --keep-directory-symlink --no-overwrite-dir
+      echo watchdog /dev/watchdog >>/etc/ha.d/ha.cf
+      echo HEARTBEAT_LAZY_JIT=1 >/etc/default/heartbeat
+      ln -s %s %s
+      ip address add 2001:db8::6/64 dev eth0 nodad
+      """
           .formatted(Arm64Guest.SERIAL_DEVICE, CABLE);
 
   private Lab lab;

@@ -29,13 +29,13 @@ class InstallationIT {
 
   private static final String NEW_HOST =
       """
-            dpkg --purge heartbeat
-            rm -rf /var/lib/systemd/deb-systemd-helper-enabled
-            sed -i '/^hacluster /d' /var/lib/dpkg/statoverride
-            sed -i '/^hacluster:/d; /^haclient:/d' /etc/passwd /etc/shadow /etc/group /etc/gshadow
-            mount --mkdir -t tmpfs tmpfs /usr/lib/jvm
-            ! command -v java
-            """;
+      dpkg --purge heartbeat
+      rm -rf /var/lib/systemd/deb-systemd-helper-enabled
+      sed -i '/^hacluster /d' /var/lib/dpkg/statoverride
+      sed -i '/^hacluster:/d; /^haclient:/d' /etc/passwd /etc/shadow /etc/group /etc/gshadow
+      mount --mkdir -t tmpfs tmpfs /usr/lib/jvm
+      ! command -v java
+      """;
 
   @ParameterizedTest
   @EnumSource

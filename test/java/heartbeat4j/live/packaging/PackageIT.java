@@ -37,9 +37,9 @@ public class PackageIT {
 
   private static final String DOPD =
       """
-            respawn hacluster /usr/libexec/heartbeat/dopd
-            apiauth dopd gid=haclient uid=hacluster\
-            """;
+      respawn hacluster /usr/libexec/heartbeat/dopd
+      apiauth dopd gid=haclient uid=hacluster\
+      """;
 
   /** The zone that the manual's firewall-cmd writes. */
   private static final String OPEN_FIREWALLD =
@@ -169,13 +169,13 @@ public class PackageIT {
     String before = pid(host);
     String update =
         """
-                printf '#!/bin/sh\\nexit 101\\n' >/usr/sbin/policy-rc.d
-                chmod 755 /usr/sbin/policy-rc.d
-                PATH=/var/log/bin:$PATH
-                /var/lib/dpkg/info/heartbeat4j.prerm upgrade 1
-                /var/lib/dpkg/info/heartbeat4j.postinst configure 1
-                rm /usr/sbin/policy-rc.d
-                """;
+        printf '#!/bin/sh\\nexit 101\\n' >/usr/sbin/policy-rc.d
+        chmod 755 /usr/sbin/policy-rc.d
+        PATH=/var/log/bin:$PATH
+        /var/lib/dpkg/info/heartbeat4j.prerm upgrade 1
+        /var/lib/dpkg/info/heartbeat4j.postinst configure 1
+        rm /usr/sbin/policy-rc.d
+        """;
     String output = host.run("sh", "-ec", update).mustSucceed().text();
     assertTrue(output.contains("does not allow a restart"), output);
     assertEquals(before, pid(host));

@@ -31,9 +31,9 @@ class PackageReplacementIT {
   /** The substitute for nice(1) skips the AOT caches, which take half a minute on each host. */
   private static final String INSTALL =
       """
-            printf '#!/bin/sh\\n' >/usr/bin/nice
-            apt install --yes --no-install-recommends /var/log/heartbeat4j.deb
-            """;
+      printf '#!/bin/sh\\n' >/usr/bin/nice
+      apt install --yes --no-install-recommends /var/log/heartbeat4j.deb
+      """;
 
   @Test
   void runningPairIsReplacedNodeByNodeAndThenSurvivesAPowerCut() throws IOException {

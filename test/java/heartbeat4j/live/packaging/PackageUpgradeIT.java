@@ -35,33 +35,33 @@ class PackageUpgradeIT {
   /** Removes Debian's tools. Instead of building the AOT caches, nice lists their jars. */
   private static final String OTHER_DISTRIBUTION =
       """
-            cp -a /etc/ha.d /root/
-            dpkg --purge heartbeat
-            cp -a /root/ha.d/ha.cf /root/ha.d/haresources /root/ha.d/authkeys /etc/ha.d/
-            install -D /root/ha.d/resource.d/Svc /etc/ha.d/resource.d/Svc
-            cd /usr/sbin
-            rm -f adduser addgroup invoke-rc.d update-rc.d ../bin/dpkg ../bin/dpkg-query
-            printf '#!/bin/sh\\nls /usr/lib/heartbeat4j/lib >/var/log/cached\\n' >/usr/bin/nice
-            """;
+      cp -a /etc/ha.d /root/
+      dpkg --purge heartbeat
+      cp -a /root/ha.d/ha.cf /root/ha.d/haresources /root/ha.d/authkeys /etc/ha.d/
+      install -D /root/ha.d/resource.d/Svc /etc/ha.d/resource.d/Svc
+      cd /usr/sbin
+      rm -f adduser addgroup invoke-rc.d update-rc.d ../bin/dpkg ../bin/dpkg-query
+      printf '#!/bin/sh\\nls /usr/lib/heartbeat4j/lib >/var/log/cached\\n' >/usr/bin/nice
+      """;
 
   /** Earlier releases could be installed only like this, apart from the Debian package. */
   private static final String INSTALL_IN_OPT =
       """
-            tar -C /opt --strip-components=4 -xzf "$0" --wildcards '*/root/usr/lib/heartbeat4j'
-            ln -s /opt/heartbeat4j/bin/* /usr/local/sbin/
-            ln -s /opt/heartbeat4j/bin/cl_status /usr/bin/ # For this test's queries.
-            cp /opt/heartbeat4j/etc/ha.d/resource.d/IP* /etc/ha.d/resource.d/
-            sed s,/usr/sbin/,/opt/heartbeat4j/bin/, /opt/heartbeat4j/share/heartbeat.service \
-                >/etc/systemd/system/heartbeat.service
-            systemctl daemon-reload
-            systemctl enable --now heartbeat
-            """;
+      tar -C /opt --strip-components=4 -xzf "$0" --wildcards '*/root/usr/lib/heartbeat4j'
+      ln -s /opt/heartbeat4j/bin/* /usr/local/sbin/
+      ln -s /opt/heartbeat4j/bin/cl_status /usr/bin/ # For this test's queries.
+      cp /opt/heartbeat4j/etc/ha.d/resource.d/IP* /etc/ha.d/resource.d/
+      sed s,/usr/sbin/,/opt/heartbeat4j/bin/, /opt/heartbeat4j/share/heartbeat.service \
+          >/etc/systemd/system/heartbeat.service
+      systemctl daemon-reload
+      systemctl enable --now heartbeat
+      """;
 
   private static final String UNLINK_OPT =
       """
-            find /usr/local/sbin /usr/bin -lname '/opt/*' -delete
-            rm /etc/systemd/system/heartbeat.service
-            """;
+      find /usr/local/sbin /usr/bin -lname '/opt/*' -delete
+      rm /etc/systemd/system/heartbeat.service
+      """;
 
   @Test
   void upgradeMovesNothingAndKeepsChangedFiles(@TempDir Path earlier) throws IOException {

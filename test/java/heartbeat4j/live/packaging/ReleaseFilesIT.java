@@ -38,9 +38,9 @@ class ReleaseFilesIT {
   /** Prints the mode, the digest or target, and the path of each file and link. */
   private static final String LIST =
       """
-            find . -type l -printf 'link %l /%P\\n' -o -type f -printf '%m ' \
-            -exec sh -c 'sha256sum <$0 | tr -d " \\n-"' {} ';' -printf ' /%P\\n'
-            """;
+      find . -type l -printf 'link %l /%P\\n' -o -type f -printf '%m ' \
+      -exec sh -c 'sha256sum <$0 | tr -d " \\n-"' {} ';' -printf ' /%P\\n'
+      """;
 
   /**
    * Differs in the directory, the umask, the files' times, the time zone and the locale. Maven runs
@@ -48,10 +48,10 @@ class ReleaseFilesIT {
    */
   private static final String BUILD_AGAIN =
       """
-            umask 077
-            tar -C "$0" --exclude=./target -c . | tar -x --no-same-permissions --touch
-            JAVA_HOME=$1 TZ=Asia/Tokyo LC_ALL=C mvn -q -Prelease -Dmaven.test.skip package
-            """;
+      umask 077
+      tar -C "$0" --exclude=./target -c . | tar -x --no-same-permissions --touch
+      JAVA_HOME=$1 TZ=Asia/Tokyo LC_ALL=C mvn -q -Prelease -Dmaven.test.skip package
+      """;
 
   @TempDir Path directory;
 

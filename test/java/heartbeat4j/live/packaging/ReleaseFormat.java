@@ -24,12 +24,12 @@ enum ReleaseFormat {
   ARCHIVE(
       ".tar.gz",
       """
-            umask 077
-            cd "$(mktemp -d)"
-            tar --no-same-permissions -xzf $0
-            heartbeat4j-*/install.sh
-            rm -r heartbeat4j-*
-            """,
+      umask 077
+      cd "$(mktemp -d)"
+      tar --no-same-permissions -xzf $0
+      heartbeat4j-*/install.sh
+      rm -r heartbeat4j-*
+      """,
       "/usr/lib/heartbeat4j/install.sh --remove");
 
   static final Path DIST = Program.HOME.toAbsolutePath().resolveSibling("dist");

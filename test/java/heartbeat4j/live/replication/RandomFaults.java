@@ -245,11 +245,10 @@ final class RandomFaults {
     while (!lasting.isEmpty()) {
       repairOne();
     }
-    undoCommands.forEach(
-        (command, host) -> {
-          cluster.await(command + " succeeds", () -> succeeds(host, command));
-          journal.accept("  " + command);
-        });
+    undoCommands.forEach((command, host) -> {
+      cluster.await(command + " succeeds", () -> succeeds(host, command));
+      journal.accept("  " + command);
+    });
     undoCommands.clear();
     wiped = false;
   }

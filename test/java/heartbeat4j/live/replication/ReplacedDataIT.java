@@ -106,11 +106,8 @@ class ReplacedDataIT extends SharedDatabaseLab {
         "the record has a position after the backup",
         () ->
             cluster.lab.hosts().stream()
-                .allMatch(
-                    host ->
-                        storedRecord(host)
-                            .filter(it -> it.position().offset() > written)
-                            .isPresent()));
+                .allMatch(host ->
+                    storedRecord(host).filter(it -> it.position().offset() > written).isPresent()));
   }
 
   private void cutAllPower() {

@@ -62,11 +62,10 @@ public final class ServerPackages {
   /** Downloads the packages unless an earlier run has, and mounts the private directories. */
   public static void prepare(DatabaseLab cluster) {
     Shell.run(List.of("sh", "-ec", DOWNLOAD, DOWNLOADS, PACKAGE)).mustSucceed();
-    cluster.runAtEachBoot(
-        host -> {
-          String disk = cluster.lab.directory().resolve(host.name()).resolve("system").toString();
-          host.run("sh", "-ec", MOUNT, disk, PRIVATE_DIRECTORIES).mustSucceed();
-        });
+    cluster.runAtEachBoot(host -> {
+      String disk = cluster.lab.directory().resolve(host.name()).resolve("system").toString();
+      host.run("sh", "-ec", MOUNT, disk, PRIVATE_DIRECTORIES).mustSucceed();
+    });
   }
 
   /**

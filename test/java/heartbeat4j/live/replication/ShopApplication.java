@@ -79,11 +79,10 @@ final class ShopApplication {
 
   /** Sets up the database and its replication on hosts that have only the packages. */
   static ShopApplication install(DatabaseLab cluster) {
-    cluster.runAtEachBoot(
-        host -> {
-          String locales = cluster.lab.directory().resolve(host.name() + "/locales").toString();
-          host.run("sh", "-ec", LOCALES, locales).mustSucceed();
-        });
+    cluster.runAtEachBoot(host -> {
+      String locales = cluster.lab.directory().resolve(host.name() + "/locales").toString();
+      host.run("sh", "-ec", LOCALES, locales).mustSucceed();
+    });
     for (LabHost host : cluster.dataNodes()) {
       AdministratorShell.run(host, "setup", SERVER).mustSucceed();
     }

@@ -95,9 +95,9 @@ class AgentsIT {
             "ha.d/conf/OCF/Dummy/one",
             "rw-r--r--",
             """
-                        state=/run/dummy.state
-                        echo $OCF_RESKEY_CRM_meta_timeout >>/var/log/timeouts
-                        """);
+            state=/run/dummy.state
+            echo $OCF_RESKEY_CRM_meta_timeout >>/var/log/timeouts
+            """);
       }
       cluster.startAndAwaitGroups();
       assertRuns(cluster, cluster.primary);

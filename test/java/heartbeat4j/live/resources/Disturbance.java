@@ -192,12 +192,11 @@ enum Disturbance {
 
   private List<RealService> servicesWithRoom(ServicePair pair) {
     return affectedServices(pair).stream()
-        .filter(
-            it ->
-                pair.client()
-                        .run("timeout", "4", "bash", "-eo", "pipefail", "-c", it.tcpClient())
-                        .exit()
-                    == 0)
+        .filter(it ->
+            pair.client()
+                    .run("timeout", "4", "bash", "-eo", "pipefail", "-c", it.tcpClient())
+                    .exit()
+                == 0)
         .toList();
   }
 

@@ -95,10 +95,10 @@ class MonitorIT {
             "ha.d/resource.d/Agent",
             "rwxr-xr-x",
             """
-                        #!/bin/sh
-                        [ $1 = status ] || echo $1 $OCF_RESKEY_CRM_meta_timeout >>/var/log/timeouts
-                        exec /etc/ha.d/resource.d/Svc agent $1
-                        """);
+            #!/bin/sh
+            [ $1 = status ] || echo $1 $OCF_RESKEY_CRM_meta_timeout >>/var/log/timeouts
+            exec /etc/ha.d/resource.d/Svc agent $1
+            """);
       }
       primary.setBehavior("p", "status", "exit", "3");
       cluster.startAndAwaitGroups();

@@ -17,13 +17,12 @@ class ServicesPageTest {
   void theManualHasTheTestedLinesOfEveryService() throws IOException {
     String tested =
         Stream.of(RealService.values())
-            .map(
-                service ->
-                    "| %s | `%s` | `%s` |"
-                        .formatted(
-                            service.title(),
-                            service.haresourcesLine(),
-                            service.monitorLine().replace("|", "\\|")))
+            .map(service ->
+                "| %s | `%s` | `%s` |"
+                    .formatted(
+                        service.title(),
+                        service.haresourcesLine(),
+                        service.monitorLine().replace("|", "\\|")))
             .collect(joining("\n"));
 
     String listed =

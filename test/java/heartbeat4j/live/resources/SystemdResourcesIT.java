@@ -22,24 +22,24 @@ class SystemdResourcesIT {
   /** Each logs its start and the end of its stop. */
   private static final String SERVICE =
       """
-            [Service]
-            ExecStartPre=/bin/sh -c 'echo start %%N >>/var/log/units'
-            ExecStart=/bin/sleep infinity
-            ExecStop=/bin/sh -c 'sleep %d; echo stop %%N >>/var/log/units'
-            """;
+      [Service]
+      ExecStartPre=/bin/sh -c 'echo start %%N >>/var/log/units'
+      ExecStart=/bin/sleep infinity
+      ExecStop=/bin/sh -c 'sleep %d; echo stop %%N >>/var/log/units'
+      """;
 
   static final String REDIRECTING_SCRIPT = "#!/bin/sh\n. /lib/lsb/init-functions\n";
 
   private static final String AGENT =
       """
-            #!/bin/sh
-            echo $1 ${OCF_RESKEY_CRM_meta_interval:-0} >>/var/log/intervals
-            case $1 in
-            start) touch /run/agent ;;
-            stop) rm -f /run/agent ;;
-            status) [ -e /run/agent ] || exit 3; echo running ;;
-            esac
-            """;
+      #!/bin/sh
+      echo $1 ${OCF_RESKEY_CRM_meta_interval:-0} >>/var/log/intervals
+      case $1 in
+      start) touch /run/agent ;;
+      stop) rm -f /run/agent ;;
+      status) [ -e /run/agent ] || exit 3; echo running ;;
+      esac
+      """;
 
   @Test
   void unitsAreMonitoredAndAlwaysStopFromRightToLeft() {

@@ -13,13 +13,13 @@ final class UnitJobs {
   /** One unit per line: its name, then its lines, separated by "|". */
   private static final String UNITS =
       """
-            heartbeat.service|DAEMON|ExecStop=AWAIT(released)|[Unit]|Requires=base.service
-            base.service|DAEMON|[Unit]|Before=heartbeat.service
-            web.socket|[Socket]|ListenStream=/run/web.socket
-            web.service|DAEMON|ExecStop=AWAIT(drained)
-            early.service|DAEMON|[Unit]|After=heartbeat.service
-            later.service|DAEMON|[Unit]|After=early.service|Wants=early.service
-            """
+      heartbeat.service|DAEMON|ExecStop=AWAIT(released)|[Unit]|Requires=base.service
+      base.service|DAEMON|[Unit]|Before=heartbeat.service
+      web.socket|[Socket]|ListenStream=/run/web.socket
+      web.service|DAEMON|ExecStop=AWAIT(drained)
+      early.service|DAEMON|[Unit]|After=heartbeat.service
+      later.service|DAEMON|[Unit]|After=early.service|Wants=early.service
+      """
           .replace("DAEMON", "[Service]|ExecStart=/bin/sleep infinity")
           .replaceAll("AWAIT\\((\\w+)\\)", "/bin/sh -c 'until [ -e /run/$1 ]; do sleep 0.1; done'");
 

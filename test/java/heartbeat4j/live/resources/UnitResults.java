@@ -19,28 +19,28 @@ final class UnitResults {
   /** One unit per line: its name, then its lines, separated by "|". */
   private static final String UNITS =
       """
-            busy.service|ONESHOT|ExecStartPre=/bin/test ! -e /run/broken|ExecStop=/bin/false
-            slow.service|ONESHOT|ExecStop=/bin/sleep infinity|TimeoutStopSec=100ms
-            outer.target|[Unit]|Wants=inner.target
-            inner.target|[Unit]|PartOf=outer.target|Wants=part.service
-            part.service|DAEMON|ExecStop=/bin/false|[Unit]|PartOf=inner.target
-            survivor.service|DAEMON|KillMode=none
-            jvm.service|[Service]|ExecStart=/bin/sh -c 'trap "exit 143" TERM; >/run/jvm; sleep 1d'
-            proxy.service|DAEMON|ExecStop=-/bin/sleep infinity|TimeoutStopSec=1
-            skipped.service|DAEMON|[Unit]|ConditionPathExists=/nowhere
-            refused.service|ONESHOT|ExecCondition=/bin/false
-            absent.service|[Service]|ExecStart=/nowhere
-            once.service|[Service]|Type=oneshot|ExecStart=/bin/true
-            api@.socket|[Socket]|ListenStream=/run/api.socket
-            api@.service|DAEMON
-            shop.target|[Unit]|Wants=bound.service indirect.service spare.service shared.service
-            bound.service|SLOW|[Unit]|BindsTo=shop.target
-            indirect.service|SLOW|[Unit]|Requires=bound.service|RefuseManualStop=yes
-            spare.service|SLOW|[Unit]|StopWhenUnneeded=yes
-            shared.service|DAEMON|[Unit]|StopWhenUnneeded=yes
-            other.target|[Unit]|Requires=shared.service
-            client.service|DAEMON|ExecStop=/bin/false|[Unit]|Requires=other.target
-            """
+      busy.service|ONESHOT|ExecStartPre=/bin/test ! -e /run/broken|ExecStop=/bin/false
+      slow.service|ONESHOT|ExecStop=/bin/sleep infinity|TimeoutStopSec=100ms
+      outer.target|[Unit]|Wants=inner.target
+      inner.target|[Unit]|PartOf=outer.target|Wants=part.service
+      part.service|DAEMON|ExecStop=/bin/false|[Unit]|PartOf=inner.target
+      survivor.service|DAEMON|KillMode=none
+      jvm.service|[Service]|ExecStart=/bin/sh -c 'trap "exit 143" TERM; >/run/jvm; sleep 1d'
+      proxy.service|DAEMON|ExecStop=-/bin/sleep infinity|TimeoutStopSec=1
+      skipped.service|DAEMON|[Unit]|ConditionPathExists=/nowhere
+      refused.service|ONESHOT|ExecCondition=/bin/false
+      absent.service|[Service]|ExecStart=/nowhere
+      once.service|[Service]|Type=oneshot|ExecStart=/bin/true
+      api@.socket|[Socket]|ListenStream=/run/api.socket
+      api@.service|DAEMON
+      shop.target|[Unit]|Wants=bound.service indirect.service spare.service shared.service
+      bound.service|SLOW|[Unit]|BindsTo=shop.target
+      indirect.service|SLOW|[Unit]|Requires=bound.service|RefuseManualStop=yes
+      spare.service|SLOW|[Unit]|StopWhenUnneeded=yes
+      shared.service|DAEMON|[Unit]|StopWhenUnneeded=yes
+      other.target|[Unit]|Requires=shared.service
+      client.service|DAEMON|ExecStop=/bin/false|[Unit]|Requires=other.target
+      """
           .replace("ONESHOT", "[Service]|Type=oneshot|RemainAfterExit=yes|ExecStart=true")
           .replace("SLOW", "DAEMON|ExecStop=/bin/sleep 0.5")
           .replace("DAEMON", "[Service]|ExecStart=/bin/sleep infinity");

@@ -44,37 +44,37 @@ class StatusProblemsTest {
       quoteCharacter = '`',
       textBlock =
           """
-                    warning node_starting secondary | nodes.1.state | up
-                    warning link_dead secondary | nodes.1.links.0.state | dead
-                    warning heartbeats_lost secondary | condition.unheard | {secondary:firewall}
-                    critical no_quorum primary | quorum | {present:false,words:w}
-                    warning fencing_pending secondary | fences | \
-                    [{node:secondary,device:d,attempt:1,lastFailure:'',waitsFor:''}]
-                    critical fencing_failed secondary | fences | \
-                    [{node:secondary,device:d,attempt:2,lastFailure:f,waitsFor:''}]
-                    critical group_blocked web | groups.0.state | blocked
-                    critical group_blocked db::secret | admin.transitions | \
-                    [{group:'db::secret',node:secondary,state:blocked}]
-                    critical group_failed web | groups.0.state | failed
-                    warning group_failed db::secret | groups.1.state | failed
-                    critical group_not_running db::secret | groups.1.standing.owners | []
-                    critical group_multiple_owners web | groups.0.standing.owners | \
-                    [primary,secondary]
-                    warning resource_unknown web | groups.0.resources.1.stateUnknown | true
-                    warning watchdog_failed primary | helpers | \
-                    [{name:n,state:s,reason:r,attention:true,code:watchdog_failed}]
-                    critical fence_device_failed primary | helpers | \
-                    [{name:n,state:unsafe,reason:r,attention:true,code:fence_device_failed}]
-                    critical service_without_server s | balancer | \
-                    {services:1,withoutServer:[s],problems:[],notes:[]}
-                    warning load_balancer_failed primary | balancer | \
-                    {services:1,withoutServer:[],problems:[p],notes:[]}
-                    warning address_failed 192.0.2.10 | addresses.0.attention | true
-                    critical address_failed a | addresses | \
-                    [{address:a,group:'',on:'',state:conflict,reason:r,attention:true}]
-                    warning notify_failed 192.0.2.10 | notified.0.failed | true
-                    warning observer_difference primary | observed | {differences:[d],wanted:{}}
-                    """)
+          warning node_starting secondary | nodes.1.state | up
+          warning link_dead secondary | nodes.1.links.0.state | dead
+          warning heartbeats_lost secondary | condition.unheard | {secondary:firewall}
+          critical no_quorum primary | quorum | {present:false,words:w}
+          warning fencing_pending secondary | fences | \
+          [{node:secondary,device:d,attempt:1,lastFailure:'',waitsFor:''}]
+          critical fencing_failed secondary | fences | \
+          [{node:secondary,device:d,attempt:2,lastFailure:f,waitsFor:''}]
+          critical group_blocked web | groups.0.state | blocked
+          critical group_blocked db::secret | admin.transitions | \
+          [{group:'db::secret',node:secondary,state:blocked}]
+          critical group_failed web | groups.0.state | failed
+          warning group_failed db::secret | groups.1.state | failed
+          critical group_not_running db::secret | groups.1.standing.owners | []
+          critical group_multiple_owners web | groups.0.standing.owners | \
+          [primary,secondary]
+          warning resource_unknown web | groups.0.resources.1.stateUnknown | true
+          warning watchdog_failed primary | helpers | \
+          [{name:n,state:s,reason:r,attention:true,code:watchdog_failed}]
+          critical fence_device_failed primary | helpers | \
+          [{name:n,state:unsafe,reason:r,attention:true,code:fence_device_failed}]
+          critical service_without_server s | balancer | \
+          {services:1,withoutServer:[s],problems:[],notes:[]}
+          warning load_balancer_failed primary | balancer | \
+          {services:1,withoutServer:[],problems:[p],notes:[]}
+          warning address_failed 192.0.2.10 | addresses.0.attention | true
+          critical address_failed a | addresses | \
+          [{address:a,group:'',on:'',state:conflict,reason:r,attention:true}]
+          warning notify_failed 192.0.2.10 | notified.0.failed | true
+          warning observer_difference primary | observed | {differences:[d],wanted:{}}
+          """)
   void eachFaultYieldsTheExpectedProblemCode(String expected, String path, String value) {
     status.set(path, value);
 

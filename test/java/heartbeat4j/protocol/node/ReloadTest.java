@@ -75,21 +75,21 @@ class ReloadTest {
       delimiter = '|',
       textBlock =
           """
-                    a disk::rw db 192.0.2.1 | a disk::ro db 192.0.2.1 \
-                        | -192.0.2.1 -db -disk::rw +disk::ro +db +192.0.2.1
-                    disk::rw db         | disk::ro db            | -db -disk::rw +disk::ro +db
-                    disk::rw            | disk::ro               | -disk::rw +disk::ro
-                    disk db             | nfs db                 | -db -disk +nfs +db
-                    disk db app         | db app                 | -app -db -disk +db +app
-                    a disk db           | a; db                  | -db -disk +db
-                    disk db; web        | web db                 | -db -disk +db
-                    a disk; web         | a web                  | -disk
-                    disk db log         | a disk db              | -log +a
-                    a db                | a LVM::data db         | -db +LVM::data +db
-                    a MailTo::ann db    | a MailTo::ben db       | -MailTo::ann +MailTo::ben
-                    disk cache db       | cache disk db          | ''
-                    disk db             | disk; db               | ''
-                    """)
+          a disk::rw db 192.0.2.1 | a disk::ro db 192.0.2.1 \
+              | -192.0.2.1 -db -disk::rw +disk::ro +db +192.0.2.1
+          disk::rw db         | disk::ro db            | -db -disk::rw +disk::ro +db
+          disk::rw            | disk::ro               | -disk::rw +disk::ro
+          disk db             | nfs db                 | -db -disk +nfs +db
+          disk db app         | db app                 | -app -db -disk +db +app
+          a disk db           | a; db                  | -db -disk +db
+          disk db; web        | web db                 | -db -disk +db
+          a disk; web         | a web                  | -disk
+          disk db log         | a disk db              | -log +a
+          a db                | a LVM::data db         | -db +LVM::data +db
+          a MailTo::ann db    | a MailTo::ben db       | -MailTo::ann +MailTo::ben
+          disk cache db       | cache disk db          | ''
+          disk db             | disk; db               | ''
+          """)
   void resourcesToTheRightOfAStoppingOneRestart(String before, String after, String calls) {
     ReloadCluster hosts = startPair(linesOfAlice(before));
 

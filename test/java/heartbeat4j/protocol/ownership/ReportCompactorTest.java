@@ -80,14 +80,13 @@ class ReportCompactorTest {
       List<OwnershipReport.Entry> entries =
           policy.groups().stream()
               .filter(_ -> random.nextInt(4) > 0)
-              .map(
-                  it ->
-                      new OwnershipReport.Entry(
-                          it.name(),
-                          Stance.values()[random.nextInt(Stance.values().length)],
-                          Optional.of(BOB),
-                          Optional.of(new OwnershipReport.Handover(CAROL, true, seconds(3)))
-                              .filter(_ -> random.nextBoolean())))
+              .map(it ->
+                  new OwnershipReport.Entry(
+                      it.name(),
+                      Stance.values()[random.nextInt(Stance.values().length)],
+                      Optional.of(BOB),
+                      Optional.of(new OwnershipReport.Handover(CAROL, true, seconds(3)))
+                          .filter(_ -> random.nextBoolean())))
               .toList();
 
       Message received = receiver.decode(roundTrip(sender.encode(heartbeat(entries))));

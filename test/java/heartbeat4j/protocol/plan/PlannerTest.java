@@ -70,14 +70,9 @@ class PlannerTest {
             .map(it -> new Member(it, Presence.UP, false, HealthPenalty.NONE, false))
             .toList(),
         policy.groups().stream()
-            .map(
-                it ->
-                    new Claim(
-                        it.name(),
-                        List.of(it.name()),
-                        Optional.of(owner.apply(it)),
-                        List.of(),
-                        false))
+            .map(it ->
+                new Claim(
+                    it.name(), List.of(it.name()), Optional.of(owner.apply(it)), List.of(), false))
             .toList(),
         List.of(),
         0,

@@ -13,18 +13,18 @@ class ColocationNodeListTest {
   void ownerOfASharedDiskStartsOnlyGroupsWhoseNodeListNamesIt() {
     String script =
         """
-                nodes alice bob carol
-                groups_move linked
-                group alice,bob a disk
-                group alice,carol b disk
-                > start alice
-                > start bob
-                > start carol
-                > run 20s
-                > kill alice
-                > run 30s
-                > status
-                """;
+        nodes alice bob carol
+        groups_move linked
+        group alice,bob a disk
+        group alice,carol b disk
+        > start alice
+        > start bob
+        > start carol
+        > run 20s
+        > kill alice
+        > run 30s
+        > status
+        """;
 
     List<String> lines = Scenario.play(script.lines().toList());
 

@@ -183,9 +183,8 @@ class ManualOutputTest {
     // The result of a real interface check; simulated checks report only an exit code.
     CheckName eth0 = new CheckName("eth0");
     String detail = "eth0" + ProductText.INTERFACE_HAS_CARRIER.text();
-    bob.input(
-        engine ->
-            engine.onCheckFinished(bob.moment(), new Event.CheckFinished(eth0, true, detail)));
+    bob.input(engine ->
+        engine.onCheckFinished(bob.moment(), new Event.CheckFinished(eth0, true, detail)));
     return StatusDocuments.of(
         bob.status().orElseThrow(), bob.moment(), Verdicts.DAEMON, ages::ageMillis);
   }

@@ -155,10 +155,9 @@ public final class ActivityHistory {
     return groupsOf(slot)
             .anyMatch(it -> lastStop.getOrDefault(Acquisitions.key(machine, it), -1L) >= started)
         || groupsSharingLinesOf(slot)
-            .anyMatch(
-                it ->
-                    wasBusy(machine, it, world.now(), world.now())
-                        && !machine.scripts().isStarting(it));
+            .anyMatch(it ->
+                wasBusy(machine, it, world.now(), world.now())
+                    && !machine.scripts().isStarting(it));
   }
 
   /** Whether by {@code due} the stop had begun, or had to wait for a script or for the daemon. */
@@ -167,11 +166,10 @@ public final class ActivityHistory {
     return isOrphan(machine, slot)
         || wasUnresponsive(machine, due - voteTimeout / 2, world.now())
         || groupsSharingLinesOf(slot)
-            .anyMatch(
-                it ->
-                    wasBusy(machine, it, due, due)
-                        || (isStoppingGroup(machine, it)
-                            && firstStop.get(Acquisitions.key(machine, it)) <= due));
+            .anyMatch(it ->
+                wasBusy(machine, it, due, due)
+                    || (isStoppingGroup(machine, it)
+                        && firstStop.get(Acquisitions.key(machine, it)) <= due));
   }
 
   /**
@@ -207,11 +205,10 @@ public final class ActivityHistory {
     return slots(line)
         .filter(machine.scripts()::runs)
         .filter(slot -> !world.verifier().admin().isUnknownToDaemon(machine, slot))
-        .allMatch(
-            slot ->
-                isStoppingResource(machine, slot)
-                    || isOrphan(machine, slot)
-                    || groupsOf(slot).anyMatch(it -> wasBusy(machine, it, since, world.now())));
+        .allMatch(slot ->
+            isStoppingResource(machine, slot)
+                || isOrphan(machine, slot)
+                || groupsOf(slot).anyMatch(it -> wasBusy(machine, it, since, world.now())));
   }
 
   private Stream<GroupName> groupsOf(ResourceSlot slot) {

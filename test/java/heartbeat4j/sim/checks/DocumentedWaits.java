@@ -146,11 +146,10 @@ final class DocumentedWaits {
   /** A removed resource stops only after those that were to its right, in whichever lines. */
   private boolean runsRemovedResource(Machine machine) {
     return machine.scripts().active().stream()
-        .anyMatch(
-            slot ->
-                world.groups().stream()
-                    .flatMap(it -> it.resources().stream())
-                    .noneMatch(slot.resource()::isSameAs));
+        .anyMatch(slot ->
+            world.groups().stream()
+                .flatMap(it -> it.resources().stream())
+                .noneMatch(slot.resource()::isSameAs));
   }
 
   /** Such a node probes or stops all its groups before it reports, votes or takes any of them. */
@@ -226,10 +225,9 @@ final class DocumentedWaits {
   private boolean awaitsInitdead(Machine machine) {
     return world.now() < machine.initdeadEnd()
         && world.others(machine).stream()
-            .anyMatch(
-                peer ->
-                    world.verifier().silence(machine, peer)
-                        >= world.now() - machine.generationStartedAt());
+            .anyMatch(peer ->
+                world.verifier().silence(machine, peer)
+                    >= world.now() - machine.generationStartedAt());
   }
 
   /** A planned restart of an absent peer, or poor local health, delays its death. */
@@ -367,10 +365,9 @@ final class DocumentedWaits {
             .heartbeats()
             .findSent(machine)
             .map(it -> it.health().penalty())
-            .filter(
-                it ->
-                    ties.moving().stream()
-                        .allMatch(name -> it.penaltyFor(name) < HealthPenalty.UNHEALTHY))
+            .filter(it ->
+                ties.moving().stream()
+                    .allMatch(name -> it.penaltyFor(name) < HealthPenalty.UNHEALTHY))
             .isPresent();
   }
 

@@ -343,11 +343,10 @@ final class GuaranteeCheck {
 
   private boolean bothReachTiebreaker() {
     return world.machines().stream()
-        .allMatch(
-            machine ->
-                world.tiebreaker().addresses().stream()
-                    .anyMatch(
-                        it -> world.pings().lastReplyAt(machine, it) > world.now() - voteTimeout));
+        .allMatch(machine ->
+            world.tiebreaker().addresses().stream()
+                .anyMatch(
+                    it -> world.pings().lastReplyAt(machine, it) > world.now() - voteTimeout));
   }
 
   // ---- how often the check can fail ----

@@ -115,11 +115,10 @@ public final class HeartbeatLog {
     return findReceived(machine, peer.name())
         .flatMap(it -> it.status().ownership())
         .flatMap(it -> it.findEcho(machine.name()))
-        .filter(
-            echo ->
-                echo.generation().equals(sent.generation())
-                    ? echo.beat() >= sent.sequence()
-                    : echo.generation().compareTo(sent.generation()) > 0)
+        .filter(echo ->
+            echo.generation().equals(sent.generation())
+                ? echo.beat() >= sent.sequence()
+                : echo.generation().compareTo(sent.generation()) > 0)
         .isPresent();
   }
 

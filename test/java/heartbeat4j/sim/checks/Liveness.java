@@ -162,10 +162,9 @@ final class Liveness {
         : world.eligibleOwners(group).stream()
             .filter(present::contains)
             .filter(m -> !world.checks().isUnhealthy(m, group))
-            .filter(
-                m ->
-                    world.databaseOf(group).stream()
-                        .allMatch(it -> it.database().mayBePrimary(m.name())))
+            .filter(m ->
+                world.databaseOf(group).stream()
+                    .allMatch(it -> it.database().mayBePrimary(m.name())))
             .min(Comparator.comparingInt(m -> world.checks().penalty(m, group)))
             .filter(m -> !spread || m.name().equals(group.preferredNode()));
   }

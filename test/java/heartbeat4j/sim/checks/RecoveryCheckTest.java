@@ -13,18 +13,18 @@ class RecoveryCheckTest {
     assertViolation(
         "row PLAIN: web is still down",
         """
-                nodes alice
-                group alice web
-                monitor web 1 1 1
-                > start alice
-                > run 15s
-                > lie web
-                > die web on alice
-                > run 5s
-                > pause alice
-                > expect-recovery
-                > run 30s
-                """);
+        nodes alice
+        group alice web
+        monitor web 1 1 1
+        > start alice
+        > run 15s
+        > lie web
+        > die web on alice
+        > run 5s
+        > pause alice
+        > expect-recovery
+        > run 30s
+        """);
   }
 
   @Test
@@ -32,19 +32,19 @@ class RecoveryCheckTest {
     assertViolation(
         "row PLAIN: 192.0.2.10 is still down",
         """
-                nodes alice bob carol
-                quorum off
-                group alice 192.0.2.10 web
-                > start alice
-                > start bob
-                > start carol
-                > run 5s
-                > crash alice
-                > isolate alice
-                > expect-recovery
-                > start alice
-                > run 30s
-                """);
+        nodes alice bob carol
+        quorum off
+        group alice 192.0.2.10 web
+        > start alice
+        > start bob
+        > start carol
+        > run 5s
+        > crash alice
+        > isolate alice
+        > expect-recovery
+        > start alice
+        > run 30s
+        """);
   }
 
   @Test
@@ -52,26 +52,26 @@ class RecoveryCheckTest {
     assertViolation(
         "row PLAIN: web is still down",
         """
-                nodes alice bob
-                auto_failback off
-                flap_damping 2 300
-                group alice web
-                > start alice
-                > start bob
-                > run 3s
-                > move web bob on alice
-                > run 1s
-                > move web alice on alice
-                > run 1s
-                > fail web on bob start 1
-                > slow web on bob stop 2
-                > move web bob on alice
-                > run 1s
-                > expect-recovery
-                > pause alice
-                > pause bob
-                > run 40s
-                """);
+        nodes alice bob
+        auto_failback off
+        flap_damping 2 300
+        group alice web
+        > start alice
+        > start bob
+        > run 3s
+        > move web bob on alice
+        > run 1s
+        > move web alice on alice
+        > run 1s
+        > fail web on bob start 1
+        > slow web on bob stop 2
+        > move web bob on alice
+        > run 1s
+        > expect-recovery
+        > pause alice
+        > pause bob
+        > run 40s
+        """);
   }
 
   @Test
@@ -79,17 +79,17 @@ class RecoveryCheckTest {
     assertViolation(
         "row PLAIN: web is still down",
         """
-                group alice web
-                monitor web 2 1 0
-                > start alice
-                > start bob
-                > run 5s
-                > die web on alice
-                > expect-recovery
-                > pause alice
-                > pause bob
-                > run 40s
-                """);
+        group alice web
+        monitor web 2 1 0
+        > start alice
+        > start bob
+        > run 5s
+        > die web on alice
+        > expect-recovery
+        > pause alice
+        > pause bob
+        > run 40s
+        """);
   }
 
   @Test
@@ -97,18 +97,18 @@ class RecoveryCheckTest {
     assertViolation(
         "row PLAIN: web is still down",
         """
-                nodes alice
-                group alice web
-                monitor web 10 3 1
-                > start alice
-                > run 5s
-                > die web on alice
-                > fail web on alice status 1
-                > expect-recovery
-                > run 10s
-                > pause alice
-                > run 50s
-                """);
+        nodes alice
+        group alice web
+        monitor web 10 3 1
+        > start alice
+        > run 5s
+        > die web on alice
+        > fail web on alice status 1
+        > expect-recovery
+        > run 10s
+        > pause alice
+        > run 50s
+        """);
   }
 
   @Test
@@ -116,21 +116,21 @@ class RecoveryCheckTest {
     assertViolation(
         "row PLAIN: web is still down",
         """
-                nodes alice
-                group alice web
-                group alice mail
-                monitor web 10 3 1
-                monitor mail 1 3 1
-                > start alice
-                > run 5s
-                > die web on alice
-                > expect-recovery
-                > run 18s
-                > fail mail on alice status 1
-                > run 2s
-                > pause alice
-                > run 40s
-                """);
+        nodes alice
+        group alice web
+        group alice mail
+        monitor web 10 3 1
+        monitor mail 1 3 1
+        > start alice
+        > run 5s
+        > die web on alice
+        > expect-recovery
+        > run 18s
+        > fail mail on alice status 1
+        > run 2s
+        > pause alice
+        > run 40s
+        """);
   }
 
   @Test

@@ -75,24 +75,21 @@ public final class StopOrderCheck {
   void onStopLaunched(GroupName group, ResourceSlot slot) {
     Resource stopping = slot.resource();
     Group recorded = machine.marks().get(group);
-    starts.forEach(
-        (other, start) -> {
-          Resource user = other.resource();
-          boolean inLine =
-              recorded != null
-                  && machine.scripts().runs(slot)
-                  && isLeftOf(stopping, user, recorded);
-          boolean onTop = start.below().stream().anyMatch(stopping::isSameAs);
-          require(
-              !machine.scripts().runs(other)
-                  || !(inLine || onTop)
-                  || world.verifier().exemptions().excuse(findExemption(slot, user, start, inLine)),
-              "%s stops %s at %s s while %s runs to its right",
-              machine.name(),
-              stopping,
-              Time.text(world.now()),
-              user);
-        });
+    starts.forEach((other, start) -> {
+      Resource user = other.resource();
+      boolean inLine =
+          recorded != null && machine.scripts().runs(slot) && isLeftOf(stopping, user, recorded);
+      boolean onTop = start.below().stream().anyMatch(stopping::isSameAs);
+      require(
+          !machine.scripts().runs(other)
+              || !(inLine || onTop)
+              || world.verifier().exemptions().excuse(findExemption(slot, user, start, inLine)),
+          "%s stops %s at %s s while %s runs to its right",
+          machine.name(),
+          stopping,
+          Time.text(world.now()),
+          user);
+    });
   }
 
   /**

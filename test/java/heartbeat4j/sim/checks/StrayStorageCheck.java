@@ -81,10 +81,9 @@ final class StrayStorageCheck {
 
   private static Stream<ResourceSlot> slotsOf(Machine machine) {
     return machine.groups().stream()
-        .flatMap(
-            line ->
-                IntStream.range(0, line.resources().size())
-                    .mapToObj(index -> new ResourceSlot(line, index)));
+        .flatMap(line ->
+            IntStream.range(0, line.resources().size())
+                .mapToObj(index -> new ResourceSlot(line, index)));
   }
 
   private boolean isSettled(Machine machine) {

@@ -203,11 +203,10 @@ public final class VerdictCheck {
   private boolean allInContactSince(long since) {
     return dividedAt < since
         && world.machines().stream()
-            .allMatch(
-                one ->
-                    hasRunSince(one, since)
-                        && world.others(one).stream()
-                            .noneMatch(other -> reception.hasTimedOutSince(one, other, since)));
+            .allMatch(one ->
+                hasRunSince(one, since)
+                    && world.others(one).stream()
+                        .noneMatch(other -> reception.hasTimedOutSince(one, other, since)));
   }
 
   /** Call when all nodes have been in contact for a while: each names exactly the outdated ones. */

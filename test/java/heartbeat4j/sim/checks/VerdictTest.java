@@ -299,11 +299,9 @@ class VerdictTest {
     start();
     world.verifier().verdicts().requireNoAlarm();
 
-    bob.input(
-        it ->
-            it.onHostExamined(
-                bob.moment(),
-                new Event.HostExamined(Optional.empty(), Set.of(WEB.name()), Set.of())));
+    bob.input(it ->
+        it.onHostExamined(
+            bob.moment(), new Event.HostExamined(Optional.empty(), Set.of(WEB.name()), Set.of())));
     run(2);
 
     assertEquals(List.of(Code.NO_STANDBY), codes(alice));

@@ -101,10 +101,9 @@ final class CommitLedger {
     NodeName claimant = record.primary();
     return takeover
         .filter(it -> it.daemon.isPresent() && it.daemon.equals(database.member(claimant)))
-        .filter(
-            it ->
-                it.directory.data == Data.REPLICA
-                    && it.directory.equals(database.server(claimant).directory()))
+        .filter(it ->
+            it.directory.data == Data.REPLICA
+                && it.directory.equals(database.server(claimant).directory()))
         .map(Takeover::from);
   }
 

@@ -200,20 +200,19 @@ public final class DatabaseChaos {
   static void acceptLoss(SimulatedDatabase database, NodeName node) {
     database
         .member(node)
-        .ifPresent(
-            member -> {
-              long lineage = database.record().lineage().number();
-              long version = member.view().record().map(ReplicationRecord::version).orElse(0L);
-              member.submit(
-                  new ReplicationRequest.AcceptLoss(version),
-                  10 * SECOND,
-                  reply ->
-                      require(
-                          reply.result() != ReplicationRequest.Result.SUCCEEDED
-                              || database.record().lineage().number() != lineage,
-                          "accept-loss on %s succeeds without a new lineage",
-                          node));
-            });
+        .ifPresent(member -> {
+          long lineage = database.record().lineage().number();
+          long version = member.view().record().map(ReplicationRecord::version).orElse(0L);
+          member.submit(
+              new ReplicationRequest.AcceptLoss(version),
+              10 * SECOND,
+              reply ->
+                  require(
+                      reply.result() != ReplicationRequest.Result.SUCCEEDED
+                          || database.record().lineage().number() != lineage,
+                      "accept-loss on %s succeeds without a new lineage",
+                      node));
+        });
   }
 
   public void heal() {

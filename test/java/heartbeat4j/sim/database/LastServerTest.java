@@ -56,51 +56,48 @@ class LastServerTest {
   @ParameterizedTest
   @MethodSource("survivorsAndReturns")
   void lastServerKeepsItsCommitsWhenTheOthersReturn(Survivor role, Return order) {
-    forEachSeed(
-        trial -> {
-          Host last = trial.leaveOnly(role);
-          WalRecord before = trial.database.ledger().newestCommit();
-          trial.serveAlone(last);
-          assertEquals(
-              role != Survivor.STALE_REPLICA,
-              trial.database.server(last.name).directory().holds(before));
+    forEachSeed(trial -> {
+      Host last = trial.leaveOnly(role);
+      WalRecord before = trial.database.ledger().newestCommit();
+      trial.serveAlone(last);
+      assertEquals(
+          role != Survivor.STALE_REPLICA,
+          trial.database.server(last.name).directory().holds(before));
 
-          trial.bringBack(order);
+      trial.bringBack(order);
 
-          trial.requireRecovery();
-        });
+      trial.requireRecovery();
+    });
   }
 
   @ParameterizedTest
   @EnumSource
   void laterAcceptanceWinsIfTheFirstSurvivorReturns(Return order) {
-    forEachSeed(
-        trial -> {
-          trial.serveAlone(trial.leaveOnly(Survivor.PRIMARY));
-          trial.run(100);
-          trial.primary.powerCut();
-          trial.replica.start();
-          trial.run(5);
-          trial.serveAlone(trial.replica);
+    forEachSeed(trial -> {
+      trial.serveAlone(trial.leaveOnly(Survivor.PRIMARY));
+      trial.run(100);
+      trial.primary.powerCut();
+      trial.replica.start();
+      trial.run(5);
+      trial.serveAlone(trial.replica);
 
-          trial.bringBack(order);
+      trial.bringBack(order);
 
-          trial.requireRecovery();
-        });
+      trial.requireRecovery();
+    });
   }
 
   @Test
   void lastServerStartsAgainAfterAPowerCut() {
-    forEachSeed(
-        trial -> {
-          Host last = trial.leaveOnly(Survivor.SYNCHRONOUS_REPLICA);
-          trial.serveAlone(last);
+    forEachSeed(trial -> {
+      Host last = trial.leaveOnly(Survivor.SYNCHRONOUS_REPLICA);
+      trial.serveAlone(last);
 
-          last.powerCut();
-          last.start();
+      last.powerCut();
+      last.start();
 
-          assertTrue(trial.commitsFlow());
-        });
+      assertTrue(trial.commitsFlow());
+    });
   }
 
   @Test

@@ -126,12 +126,11 @@ final class Saboteur {
     record
         .voters()
         .current()
-        .forEach(
-            (node, id) -> {
-              StoredCopy copy = new StoredCopy(id, promised, accepted, Optional.of(record));
-              if (!node.equals(member.name())) {
-                member.schedule(0, () -> member.receive(node, new ReplicationMessage.Answer(copy)));
-              }
-            });
+        .forEach((node, id) -> {
+          StoredCopy copy = new StoredCopy(id, promised, accepted, Optional.of(record));
+          if (!node.equals(member.name())) {
+            member.schedule(0, () -> member.receive(node, new ReplicationMessage.Answer(copy)));
+          }
+        });
   }
 }

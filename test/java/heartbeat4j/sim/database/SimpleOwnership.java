@@ -49,11 +49,10 @@ final class SimpleOwnership {
       if (wanted != runsPrimary(host)) {
         host.member()
             .filter(it -> !it.hasOpenRequest())
-            .ifPresent(
-                it ->
-                    it.submit(
-                        wanted ? new ReplicationRequest.Start() : new ReplicationRequest.Stop(),
-                        REQUEST_LIMIT));
+            .ifPresent(it ->
+                it.submit(
+                    wanted ? new ReplicationRequest.Start() : new ReplicationRequest.Stop(),
+                    REQUEST_LIMIT));
       }
     }
   }

@@ -335,11 +335,10 @@ public final class SimulatedServer {
   }
 
   private void reloadCheckpointer() {
-    inCheckpointer(
-        () -> {
-          inCheckpointer = loaded;
-          releaseCommits();
-        });
+    inCheckpointer(() -> {
+      inCheckpointer = loaded;
+      releaseCommits();
+    });
   }
 
   private void inCheckpointer(Runnable task) {
@@ -355,14 +354,13 @@ public final class SimulatedServer {
     later(
         database.duration(30 * MILLISECOND),
         () ->
-            inCheckpointer(
-                () -> {
-                  reloadCheckpointer();
-                  if (acceptsWrites()) {
-                    writeCheckpoint();
-                  }
-                  whenDone.run();
-                }));
+            inCheckpointer(() -> {
+              reloadCheckpointer();
+              if (acceptsWrites()) {
+                writeCheckpoint();
+              }
+              whenDone.run();
+            }));
   }
 
   private void writeCheckpoint() {
@@ -464,11 +462,10 @@ public final class SimulatedServer {
     directory.flushed = directory.written;
     partialBytes = 0;
     receiver = WalStream.open(database, primary, this);
-    receiver.ifPresent(
-        it -> {
-          primary.senders.put(name, it);
-          it.send();
-        });
+    receiver.ifPresent(it -> {
+      primary.senders.put(name, it);
+      it.send();
+    });
   }
 
   boolean hasSender(WalStream stream) {

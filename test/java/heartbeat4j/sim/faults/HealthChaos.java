@@ -232,10 +232,9 @@ public final class HealthChaos {
   private boolean areAllOnHealthiestNode() {
     Map<GroupName, NodeName> owners = owners();
     return world.groups().stream()
-        .allMatch(
-            group ->
-                owners.containsKey(group.name())
-                    && isHealthiest(group, world.machine(owners.get(group.name()))));
+        .allMatch(group ->
+            owners.containsKey(group.name())
+                && isHealthiest(group, world.machine(owners.get(group.name()))));
   }
 
   private boolean isHealthiest(Group group, Machine owner) {

@@ -71,11 +71,10 @@ public final class HeldDiskChaos {
   private static boolean hasFailure(Machine machine, List<GroupName> groups) {
     return machine.groups().stream()
         .filter(it -> groups.contains(it.name()))
-        .anyMatch(
-            it ->
-                machine.scripts().hasFailedLastStart(it.name())
-                    || machine.scripts().hasCrashedSince(it.name(), 0)
-                    || machine.scripts().failsApplicationCheck(it));
+        .anyMatch(it ->
+            machine.scripts().hasFailedLastStart(it.name())
+                || machine.scripts().hasCrashedSince(it.name(), 0)
+                || machine.scripts().failsApplicationCheck(it));
   }
 
   public void heal() {

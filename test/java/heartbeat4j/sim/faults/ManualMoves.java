@@ -217,9 +217,8 @@ final class ManualMoves {
     boolean fences = Row.of(world) == Row.FENCING;
     return world.others(host).stream()
         .flatMap(it -> it.program().stream())
-        .flatMap(
-            it ->
-                it instanceof EngineProgram ours ? ours.engine().peers().stream() : Stream.empty())
+        .flatMap(it ->
+            it instanceof EngineProgram ours ? ours.engine().peers().stream() : Stream.empty())
         .filter(it -> it.name().equals(host.name()))
         .anyMatch(it -> it.hasShutDownCleanly() || (!fences && !it.isAlive()));
   }

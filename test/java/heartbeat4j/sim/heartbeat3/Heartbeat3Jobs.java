@@ -64,14 +64,12 @@ final class Heartbeat3Jobs {
   /** Runs a child at once, concurrently with others. */
   void run(Consumer<Runnable> work, Runnable whenDone) {
     running++;
-    work.accept(
-        () ->
-            daemon.accept(
-                () -> {
-                  running--;
-                  whenDone.run();
-                  nextNotification();
-                }));
+    work.accept(() ->
+        daemon.accept(() -> {
+          running--;
+          whenDone.run();
+          nextNotification();
+        }));
   }
 
   /** Queues a child until no other one runs. */
@@ -137,14 +135,13 @@ final class Heartbeat3Jobs {
     Deque<Runnable> queue = waiting.computeIfAbsent(group.name(), _ -> new ArrayDeque<>());
     Runnable begin =
         () ->
-            work.accept(
-                () -> {
-                  queue.poll();
-                  if (!queue.isEmpty()) {
-                    queue.peek().run();
-                  }
-                  then.run();
-                });
+            work.accept(() -> {
+              queue.poll();
+              if (!queue.isEmpty()) {
+                queue.peek().run();
+              }
+              then.run();
+            });
     queue.add(begin);
     if (queue.size() == 1) {
       begin.run();

@@ -78,11 +78,10 @@ public abstract class Heartbeat3ResourceState {
 
   List<Group> groups(Holdings scope) {
     return policy.groups().stream()
-        .filter(
-            g ->
-                g.preferredNode().equals(policy.self())
-                    ? scope.includesLocal()
-                    : scope.includesForeign())
+        .filter(g ->
+            g.preferredNode().equals(policy.self())
+                ? scope.includesLocal()
+                : scope.includesForeign())
         .toList();
   }
 

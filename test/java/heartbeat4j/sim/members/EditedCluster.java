@@ -90,11 +90,10 @@ public final class EditedCluster {
   void renameOwner(NodeName member, NodeName successor) {
     lines =
         lines.stream()
-            .map(
-                it ->
-                    it.preferredNode().equals(member)
-                        ? new Group(it.name(), successor, it.resources())
-                        : it)
+            .map(it ->
+                it.preferredNode().equals(member)
+                    ? new Group(it.name(), successor, it.resources())
+                    : it)
             .toList();
   }
 

@@ -128,11 +128,10 @@ class MemberChangeStatusTest {
   }
 
   private static void sample(Machine machine, GroupAges groupAges) {
-    machine.input(
-        engine -> {
-          groupAges.recordMemberChange(engine.lastMemberChangeAt(machine.moment()));
-          groupAges.update(machine.moment(), engine.groupPlacements());
-        });
+    machine.input(engine -> {
+      groupAges.recordMemberChange(engine.lastMemberChangeAt(machine.moment()));
+      groupAges.update(machine.moment(), engine.groupPlacements());
+    });
   }
 
   private StatusDocument statusOf(Machine machine) {

@@ -179,10 +179,9 @@ final class MemberSimulation {
       cluster.await(20, () -> unmetCondition().isEmpty());
     }
     unmetCondition()
-        .ifPresent(
-            reason -> {
-              throw new Violation(NOT_ALIVE + reason);
-            });
+        .ifPresent(reason -> {
+          throw new Violation(NOT_ALIVE + reason);
+        });
   }
 
   private Optional<String> unmetCondition() {
@@ -300,11 +299,10 @@ final class MemberSimulation {
       established.addAll(target().nodes());
     }
     ClusterFile next =
-        Stream.generate(
-                () ->
-                    random.nextBoolean()
-                        ? mutate(target(), owner)
-                        : mutate(mutate(target(), owner), owner))
+        Stream.generate(() ->
+                random.nextBoolean()
+                    ? mutate(target(), owner)
+                    : mutate(mutate(target(), owner), owner))
             .filter(it -> keepsRow(it) && !it.equals(target()) && hasEnoughOldMembers(it))
             .findFirst()
             .orElseThrow();

@@ -25,14 +25,13 @@ public record ForgedResourceLists(World world, Forger forger) {
         status
             .files()
             .held()
-            .map(
-                it ->
-                    new Held(
-                        new TreeSet<>(),
-                        new TreeSet<>(),
-                        it.lines(),
-                        it.groups(),
-                        ConfigDigest.Dependencies.NONE));
+            .map(it ->
+                new Held(
+                    new TreeSet<>(),
+                    new TreeSet<>(),
+                    it.lines(),
+                    it.groups(),
+                    ConfigDigest.Dependencies.NONE));
     ConfigDigest files = new ConfigDigest(status.files().sums(), empty);
     return new Message(message.header(), status.withConfigDigest(files), message.extra());
   }

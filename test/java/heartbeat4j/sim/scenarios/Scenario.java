@@ -402,11 +402,10 @@ public final class Scenario {
   private void startByHand(Resource resource, Machine machine) {
     machine.groups().stream()
         .filter(line -> line.resources().contains(resource))
-        .forEach(
-            line ->
-                machine
-                    .scripts()
-                    .startByHand(new ResourceSlot(line, line.resources().indexOf(resource))));
+        .forEach(line ->
+            machine
+                .scripts()
+                .startByHand(new ResourceSlot(line, line.resources().indexOf(resource))));
   }
 
   /** "reload MACHINE with LINE; LINE": its whole new haresources. */
@@ -597,14 +596,13 @@ public final class Scenario {
     String roles =
         machine.groups().stream()
             .map(Group::name)
-            .map(
-                group ->
-                    world()
-                        .verifier()
-                        .roles()
-                        .lastRole(machine, group)
-                        .map(role -> group + " " + role)
-                        .orElse(group + " unknown"))
+            .map(group ->
+                world()
+                    .verifier()
+                    .roles()
+                    .lastRole(machine, group)
+                    .map(role -> group + " " + role)
+                    .orElse(group + " unknown"))
             .collect(Collectors.joining(", "));
     output.add("      %s was told: %s".formatted(machine.name(), roles));
   }

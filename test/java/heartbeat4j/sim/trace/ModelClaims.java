@@ -200,16 +200,15 @@ final class ModelClaims {
       throw view.violation("2", "wins %s while %s may run it", lines, conflictingPeer.get());
     }
     return requiredVotes(names)
-        .orElseThrow(
-            () ->
-                view.violation(
-                    "2",
-                    "wins %s with the votes of only %s for its present request",
-                    lines,
-                    view.peers().stream()
-                        .filter(it -> hasVoted(it, names))
-                        .map(ModelPeer::name)
-                        .toList()));
+        .orElseThrow(() ->
+            view.violation(
+                "2",
+                "wins %s with the votes of only %s for its present request",
+                lines,
+                view.peers().stream()
+                    .filter(it -> hasVoted(it, names))
+                    .map(ModelPeer::name)
+                    .toList()));
   }
 
   private ModelStep checkAdoption(List<GroupName> names, List<GroupName> lines) {
@@ -311,11 +310,8 @@ final class ModelClaims {
 
   private List<NodeName> supporters(MemberList list, List<GroupName> names) {
     return list.nodes().stream()
-        .filter(
-            it ->
-                it.equals(view.self())
-                    || hasVoted(view.sender(it), names)
-                    || backs(view.sender(it)))
+        .filter(it ->
+            it.equals(view.self()) || hasVoted(view.sender(it), names) || backs(view.sender(it)))
         .toList();
   }
 

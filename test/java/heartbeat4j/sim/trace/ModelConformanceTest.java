@@ -26,13 +26,13 @@ import org.junit.jupiter.params.provider.EnumSource;
 class ModelConformanceTest {
   private static final String TRIO_RUNS =
       """
-            nodes alice bob carol
-            group alice 192.0.2.10 web
-            > start alice
-            > start bob
-            > start carol
-            > run 20s
-            """;
+      nodes alice bob carol
+      group alice 192.0.2.10 web
+      > start alice
+      > start bob
+      > start carol
+      > run 20s
+      """;
 
   /** Withholding a vote takes a race, which {@code SimulationTest} requires of its seeds. */
   @ParameterizedTest

@@ -212,9 +212,8 @@ final class ModelNode {
       }
     }
     if (!acquisitions.isEmpty() && host.usesVoting()) {
-      acquisitions.forEach(
-          it ->
-              claims.checkAcquisition(it.groups(), it.reason() == OwnershipReason.ALREADY_RUNNING));
+      acquisitions.forEach(it ->
+          claims.checkAcquisition(it.groups(), it.reason() == OwnershipReason.ALREADY_RUNNING));
       changed = true;
     }
   }

@@ -135,11 +135,10 @@ final class ModelPeer {
     heartbeat = Optional.of(status);
     status
         .members()
-        .ifPresent(
-            members ->
-                members.echoes().stream()
-                    .filter(it -> members.unaccounted().contains(it.node()))
-                    .forEach(it -> backing.put(it.node(), it)));
+        .ifPresent(members ->
+            members.echoes().stream()
+                .filter(it -> members.unaccounted().contains(it.node()))
+                .forEach(it -> backing.put(it.node(), it)));
     if (reports && endsSilence) {
       silentSince = now;
       timedOutUnder = Optional.empty();
@@ -324,10 +323,9 @@ final class ModelPeer {
   boolean reaches(ModelPeer other) {
     return report
         .flatMap(it -> it.findEcho(other.name))
-        .filter(
-            it ->
-                it.generation().compareTo(other.generation) > 0
-                    || (it.generation().equals(other.generation) && it.beat() > other.sequence))
+        .filter(it ->
+            it.generation().compareTo(other.generation) > 0
+                || (it.generation().equals(other.generation) && it.beat() > other.sequence))
         .isPresent();
   }
 
@@ -358,10 +356,9 @@ final class ModelPeer {
             sequence,
             offUpTo.map(Generation::toString).orElse("none"),
             report
-                .map(
-                    it ->
-                        "report of generation %s %s %s"
-                            .formatted(reportGeneration, it.entries(), it.echoes()))
+                .map(it ->
+                    "report of generation %s %s %s"
+                        .formatted(reportGeneration, it.entries(), it.echoes()))
                 .orElse("no report"));
   }
 }

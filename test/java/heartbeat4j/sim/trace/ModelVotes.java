@@ -37,12 +37,11 @@ final class ModelVotes {
 
   /** Call before the view of the peer changes: the next heartbeat may show a release only later. */
   void noteReleases(ModelPeer peer) {
-    votes.forEach(
-        (group, vote) -> {
-          if (vote.holder == peer) {
-            noteRelease(group, vote);
-          }
-        });
+    votes.forEach((group, vote) -> {
+      if (vote.holder == peer) {
+        noteRelease(group, vote);
+      }
+    });
   }
 
   private void noteRelease(GroupName group, Vote vote) {

@@ -48,10 +48,8 @@ public final class CleanStopTrial {
     faults.add(new LatentFault("none", () -> {}));
     world
         .fences()
-        .ifPresent(
-            it ->
-                faults.add(
-                    new LatentFault("fencing fails", () -> it.makeUnreachable(Long.MAX_VALUE))));
+        .ifPresent(it ->
+            faults.add(new LatentFault("fencing fails", () -> it.makeUnreachable(Long.MAX_VALUE))));
     for (Machine machine : world.machines()) {
       faults.addAll(tiebreakerFaults(machine));
       if (Row.of(world) == Row.WATCHDOG) {

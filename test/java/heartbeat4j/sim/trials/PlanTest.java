@@ -49,9 +49,8 @@ class PlanTest {
     }
     List<Result> results =
         LongStream.range(0, SEEDS)
-            .mapToObj(
-                seed ->
-                    new PlanTrial(seed, /* requiredChecks= */ false).run(UnaryOperator.identity()))
+            .mapToObj(seed ->
+                new PlanTrial(seed, /* requiredChecks= */ false).run(UnaryOperator.identity()))
             .toList();
 
     List<NoPlanException> refusals = results.stream().flatMap(it -> it.noPlan().stream()).toList();
@@ -138,11 +137,10 @@ class PlanTest {
 
     assertTrue(
         LongStream.range(0, 300)
-            .anyMatch(
-                seed ->
-                    new PlanTrial(seed, /* requiredChecks= */ false)
-                        .run(falsify)
-                        .difference()
-                        .isPresent()));
+            .anyMatch(seed ->
+                new PlanTrial(seed, /* requiredChecks= */ false)
+                    .run(falsify)
+                    .difference()
+                    .isPresent()));
   }
 }

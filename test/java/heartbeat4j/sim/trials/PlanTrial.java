@@ -347,12 +347,11 @@ final class PlanTrial {
             .takeWhile(it -> !disabled.contains(it))
             .count();
     return world.machines().stream()
-        .filter(
-            it ->
-                enabled > 0
-                    && enabled < line.size()
-                    && IntStream.range(0, line.size())
-                        .allMatch(i -> it.scripts().runs(group, i) == (i < enabled)))
+        .filter(it ->
+            enabled > 0
+                && enabled < line.size()
+                && IntStream.range(0, line.size())
+                    .allMatch(i -> it.scripts().runs(group, i) == (i < enabled)))
         .map(Machine::name)
         .toList();
   }

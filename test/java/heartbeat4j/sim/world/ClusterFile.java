@@ -67,11 +67,10 @@ public record ClusterFile(
   /** The lines as an operator would edit them: each prefers a node that may own it. */
   public List<Group> adapt(List<Group> lines) {
     return lines.stream()
-        .map(
-            it ->
-                owners().contains(it.preferredNode())
-                    ? it
-                    : new Group(it.name(), owners().getFirst(), it.resources()))
+        .map(it ->
+            owners().contains(it.preferredNode())
+                ? it
+                : new Group(it.name(), owners().getFirst(), it.resources()))
         .toList();
   }
 

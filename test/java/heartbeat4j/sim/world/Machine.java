@@ -414,12 +414,11 @@ public final class Machine {
   }
 
   public void submitCommand(Event.OperatorCommand command) {
-    daemon.ifPresent(
-        d -> {
-          long number = ++requests;
-          openRequests.add(number);
-          d.input(() -> d.program().onOperatorCommand(moment(), new RequestId(number), command));
-        });
+    daemon.ifPresent(d -> {
+      long number = ++requests;
+      openRequests.add(number);
+      d.input(() -> d.program().onOperatorCommand(moment(), new RequestId(number), command));
+    });
   }
 
   public void restart(int seconds) {
@@ -427,12 +426,11 @@ public final class Machine {
       world.trace(name, "reply false the state directory is not writable");
       return;
     }
-    daemon.ifPresent(
-        d -> {
-          RequestId number = new RequestId(++requests);
-          lastRestart = number;
-          d.input(() -> d.engine().ifPresent(e -> e.requestRestart(moment(), number, seconds)));
-        });
+    daemon.ifPresent(d -> {
+      RequestId number = new RequestId(++requests);
+      lastRestart = number;
+      d.input(() -> d.engine().ifPresent(e -> e.requestRestart(moment(), number, seconds)));
+    });
   }
 
   /** Kills the command that has requested the last restart. */
@@ -555,13 +553,11 @@ public final class Machine {
   }
 
   public void shutdown() {
-    daemon.ifPresent(
-        d ->
-            d.input(
-                () -> {
-                  d.markShuttingDown();
-                  d.program().requestShutdown(moment(), "operator");
-                }));
+    daemon.ifPresent(d ->
+        d.input(() -> {
+          d.markShuttingDown();
+          d.program().requestShutdown(moment(), "operator");
+        }));
   }
 
   public void input(Consumer<Engine> event) {
@@ -572,11 +568,10 @@ public final class Machine {
   public void reportHeldDisks(Set<GroupName> groups) {
     Optional<HostProblem> problem =
         groups.stream().findAny().map(_ -> HostProblem.warning(Code.DISK_HELD, name.text()));
-    input(
-        engine -> {
-          daemon.ifPresent(it -> it.heldDisks = groups);
-          engine.onHostExamined(moment(), new Event.HostExamined(problem, Set.of(), groups));
-        });
+    input(engine -> {
+      daemon.ifPresent(it -> it.heldDisks = groups);
+      engine.onHostExamined(moment(), new Event.HostExamined(problem, Set.of(), groups));
+    });
   }
 
   /** The last report of held disks that the present daemon has received. */

@@ -25,11 +25,10 @@ public record PhysicalDisk(String name) {
   /** The disk that the resource mounts, whatever its mount point and options. */
   public static Optional<PhysicalDisk> mountedBy(Resource resource) {
     return deviceName(resource)
-        .map(
-            name ->
-                SHARED_MOUNTS.stream().anyMatch(it -> deviceName(it).orElseThrow().equals(name))
-                    ? SHARED
-                    : new PhysicalDisk(name));
+        .map(name ->
+            SHARED_MOUNTS.stream().anyMatch(it -> deviceName(it).orElseThrow().equals(name))
+                ? SHARED
+                : new PhysicalDisk(name));
   }
 
   private static Optional<String> deviceName(Resource resource) {

@@ -79,11 +79,10 @@ public final class SimulatedChecks {
   public boolean isInterfaceRecovering(Machine machine, Group group) {
     return interfaces.stream()
         .filter(check -> check.appliesTo(group.name()))
-        .anyMatch(
-            check -> {
-              Long recovered = recoveredAt.get(new CheckKey(machine.index(), check.name()));
-              return recovered != null && world.now() <= recovered + interval * check.rise();
-            });
+        .anyMatch(check -> {
+          Long recovered = recoveredAt.get(new CheckKey(machine.index(), check.name()));
+          return recovered != null && world.now() <= recovered + interval * check.rise();
+        });
   }
 
   /** When every check that has recovered has had the good results that its {@code rise} needs. */
@@ -163,14 +162,12 @@ public final class SimulatedChecks {
           continue;
         }
         boolean good = isPassing(machine, check.name());
-        machine.input(
-            engine -> {
-              world.verifier().requiredChecks().onResult(machine, check, good);
-              engine.onCheckFinished(
-                  machine.moment(),
-                  new Event.CheckFinished(
-                      check.name(), good, good ? "exit code 0" : "exit code 1"));
-            });
+        machine.input(engine -> {
+          world.verifier().requiredChecks().onResult(machine, check, good);
+          engine.onCheckFinished(
+              machine.moment(),
+              new Event.CheckFinished(check.name(), good, good ? "exit code 0" : "exit code 1"));
+        });
       }
       if (rules.failbackHours().isPresent()) {
         boolean now = windowOpen;

@@ -83,10 +83,9 @@ public final class SimulatedFences {
   public boolean isInProgress(List<Machine> machines) {
     return machines.stream()
         .map(Machine::index)
-        .anyMatch(
-            by ->
-                world.now() < retryAt.getOrDefault(by, 0L)
-                    || underWay.keySet().stream().anyMatch(key -> requester(key) == by));
+        .anyMatch(by ->
+            world.now() < retryAt.getOrDefault(by, 0L)
+                || underWay.keySet().stream().anyMatch(key -> requester(key) == by));
   }
 
   /** Whether the device has yet to act on a command, even if that attempt was cancelled since. */

@@ -43,15 +43,14 @@ class GroupSelectionTest {
   private static boolean isRefusedWithOtherSettings(int count) {
     List<AdminView.Setting> settings =
         IntStream.range(0, count)
-            .mapToObj(
-                it ->
-                    new AdminView.Setting(
-                        OpenEnum.of(SettingKind.STANDBY),
-                        Optional.of("node" + it),
-                        "root",
-                        "alice",
-                        0,
-                        Optional.empty()))
+            .mapToObj(it ->
+                new AdminView.Setting(
+                    OpenEnum.of(SettingKind.STANDBY),
+                    Optional.of("node" + it),
+                    "root",
+                    "alice",
+                    0,
+                    Optional.empty()))
             .toList();
     AdminView admin =
         new AdminView(settings, List.of(), List.of(), List.of(), List.of(), false, List.of(), true);

@@ -56,10 +56,9 @@ class ProgressReporterTest {
             List.of(GROUP.text()),
             false,
             Stream.of(onPeer)
-                .map(
-                    it ->
-                        new AdminView.Transition(
-                            GROUP.text(), PEER.text(), OpenEnum.of(GroupStatus.of(it))))
+                .map(it ->
+                    new AdminView.Transition(
+                        GROUP.text(), PEER.text(), OpenEnum.of(GroupStatus.of(it))))
                 .toList(),
             true));
   }

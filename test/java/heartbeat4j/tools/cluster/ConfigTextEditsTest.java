@@ -37,21 +37,21 @@ class ConfigTextEditsTest {
       delimiter = '|',
       textBlock =
           """
-            ucast e0 10.0.0.2 | ucast e0 10.0.0.1 | own
-            ucast e0 10.0.0.2 | bcast e0 | ucast e0 10.0.0.1
-            ucast e0 192.0.2.2 | ucast e0 192.0.2.1 | own
-            ucast e0 10.0.0.1;ucast e0 10.0.0.2 | ucast e0 10.0.0.9 | copy
-            ucast e1 10.1.0.1;ucast e1 10.1.0.2 | ucast x1 10.1.0.1 | own
-            udpport 7;ucast e0 10.0.0.2 | ucast e0 a | udpport 7;ucast e0 a
-            bcast e1 # cable | debug 1 | bcast x1 # cable
-            metrics 10.0.0.1:80 | debug 1 | metrics 10.0.0.2:80
-            metrics 0.0.0.0:80 | metrics 10.0.0.2:80 | copy
-            serial /dev/ttyS0 | serial /dev/ttyS1 | own
-            stonith_host * ipmi b | stonith_host * ipmi a | own
-            stonith_host a ipmi b | stonith_host b ipmi a | own
-            stonith_host * pdu new | stonith_host * pdu old | copy
-            fence_agent b f | fence_agent a f | fence_agent b f;fence_agent a f
-            """)
+          ucast e0 10.0.0.2 | ucast e0 10.0.0.1 | own
+          ucast e0 10.0.0.2 | bcast e0 | ucast e0 10.0.0.1
+          ucast e0 192.0.2.2 | ucast e0 192.0.2.1 | own
+          ucast e0 10.0.0.1;ucast e0 10.0.0.2 | ucast e0 10.0.0.9 | copy
+          ucast e1 10.1.0.1;ucast e1 10.1.0.2 | ucast x1 10.1.0.1 | own
+          udpport 7;ucast e0 10.0.0.2 | ucast e0 a | udpport 7;ucast e0 a
+          bcast e1 # cable | debug 1 | bcast x1 # cable
+          metrics 10.0.0.1:80 | debug 1 | metrics 10.0.0.2:80
+          metrics 0.0.0.0:80 | metrics 10.0.0.2:80 | copy
+          serial /dev/ttyS0 | serial /dev/ttyS1 | own
+          stonith_host * ipmi b | stonith_host * ipmi a | own
+          stonith_host a ipmi b | stonith_host b ipmi a | own
+          stonith_host * pdu new | stonith_host * pdu old | copy
+          fence_agent b f | fence_agent a f | fence_agent b f;fence_agent a f
+          """)
   void peerGetsNoLineThatIsWrongThere(String source, String own, String result) {
     String expected = Map.of("own", own, "copy", source).getOrDefault(result, result);
 
@@ -101,19 +101,19 @@ class ConfigTextEditsTest {
       delimiter = '|',
       textBlock =
           """
-            s | mysql -pplanted db | mysql -p*** db
-            s | curl -su me:planted http://web/health | curl -su *** http://web/health
-            s | ipmitool -H bmc -P 'plan ted' power | ipmitool -H bmc -P *** power
-            s | curl https://chat/hooks/T0a1/x9Planted | curl https://chat/hooks/***/***
-            s | x --pass planted api_key=p community=p | x --pass *** api_key=*** community=***
-            s | mkdir -p /run/web # for nginx | same
-            ha.cf | notify /bin/x planted1 | notify /bin/x ***
-            ha.cf | stonith_host * apc 192.0.2.1 planted | stonith_host * apc 192.0.2.1 ***
-            ha.cf | deadtime 15 # for a busy host | same
-            ha.cf | witness carol | same
-            ha.cf | ucast eth0 198.51.100.7 | same
-            haresources | alice 198.51.100.100/24/eth0 my-app::blue | same
-            """)
+          s | mysql -pplanted db | mysql -p*** db
+          s | curl -su me:planted http://web/health | curl -su *** http://web/health
+          s | ipmitool -H bmc -P 'plan ted' power | ipmitool -H bmc -P *** power
+          s | curl https://chat/hooks/T0a1/x9Planted | curl https://chat/hooks/***/***
+          s | x --pass planted api_key=p community=p | x --pass *** api_key=*** community=***
+          s | mkdir -p /run/web # for nginx | same
+          ha.cf | notify /bin/x planted1 | notify /bin/x ***
+          ha.cf | stonith_host * apc 192.0.2.1 planted | stonith_host * apc 192.0.2.1 ***
+          ha.cf | deadtime 15 # for a busy host | same
+          ha.cf | witness carol | same
+          ha.cf | ucast eth0 198.51.100.7 | same
+          haresources | alice 198.51.100.100/24/eth0 my-app::blue | same
+          """)
   void diffMasksOnlySecrets(String file, String line, String shown) {
     assertEquals(
         file + " changes\n  + " + (shown.equals("same") ? line : shown),

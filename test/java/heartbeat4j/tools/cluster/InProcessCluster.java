@@ -199,18 +199,15 @@ public final class InProcessCluster {
     List<AuthKeys> all =
         running().stream()
             .filter(it -> !it.hasOldKey)
-            .flatMap(
-                it ->
-                    Stream.of(
-                        it.loaded.get("authkeys"),
-                        it.edited ? it.loaded.get("authkeys") : it.read("authkeys")))
+            .flatMap(it ->
+                Stream.of(
+                    it.loaded.get("authkeys"),
+                    it.edited ? it.loaded.get("authkeys") : it.read("authkeys")))
             .map(it -> KeyFile.parse(it).orElseThrow())
             .toList();
-    all.forEach(
-        sender ->
-            all.forEach(
-                receiver ->
-                    assertTrue(receiver.keys().contains(sender.signingKey()), output::toString)));
+    all.forEach(sender ->
+        all.forEach(receiver ->
+            assertTrue(receiver.keys().contains(sender.signingKey()), output::toString)));
   }
 
   public List<Host> running() {

@@ -220,11 +220,11 @@ class MemberCommandsTest {
 
     assertEquals(
         """
-                interrupted; the change may be incomplete. So far:
-                  alice has written ha.cf
-                  bob may have written ha.cf
-                to complete it, run the command again: ha node add carol\
-                """,
+        interrupted; the change may be incomplete. So far:
+          alice has written ha.cf
+          bob may have written ha.cf
+        to complete it, run the command again: ha node add carol\
+        """,
         report);
     assertTrue(alice.read("ha.cf").contains("carol"));
     cluster.afterChange = () -> {};

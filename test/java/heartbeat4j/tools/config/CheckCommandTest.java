@@ -70,18 +70,18 @@ class CheckCommandTest {
     assertEquals(2, parts.length);
     assertEquals(
         """
-                Nodes          alice (this node), bob, carol (witness)
-                Links          lo: broadcast, port 694
-                Timing         keepalive 1 s, warntime 15 s, deadtime 30 s, initdead 30 s
-                Takeover       30 s after the owner's last heartbeat
-                Time to stop   15 s for the services of an owner that is cut off
-                Failback       on, after 60 s
-                Fence device   none
-                Guarantee      %s
-                Groups         alice: web
-                Health checks  monitor web
-                               track /run/x
-                """
+        Nodes          alice (this node), bob, carol (witness)
+        Links          lo: broadcast, port 694
+        Timing         keepalive 1 s, warntime 15 s, deadtime 30 s, initdead 30 s
+        Takeover       30 s after the owner's last heartbeat
+        Time to stop   15 s for the services of an owner that is cut off
+        Failback       on, after 60 s
+        Fence device   none
+        Guarantee      %s
+        Groups         alice: web
+        Health checks  monitor web
+                       track /run/x
+        """
             .formatted(Guarantee.QUORUM.describe(3)),
         parts[1]);
   }

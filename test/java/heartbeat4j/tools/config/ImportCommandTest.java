@@ -283,13 +283,13 @@ class ImportCommandTest {
 
   private static String instance(String line) {
     return """
-                vrrp_instance V {
-                  interface eth0
-                  virtual_router_id 9
-                  virtual_ipaddress { 192.0.2.9/24 }
-                  %s
-                }
-                """
+    vrrp_instance V {
+      interface eth0
+      virtual_router_id 9
+      virtual_ipaddress { 192.0.2.9/24 }
+      %s
+    }
+    """
         .formatted(line);
   }
 
@@ -306,16 +306,16 @@ class ImportCommandTest {
         Files.writeString(
             directory.resolve("one.conf"),
             """
-                        vrrp_instance V {
-                          interface eth0
-                          virtual_router_id 9
-                          virtual_ipaddress {
-                            192.0.2.9/24
-                          }
-                        @high priority 50
-                        @low priority 150
-                        }
-                        """);
+            vrrp_instance V {
+              interface eth0
+              virtual_router_id 9
+              virtual_ipaddress {
+                192.0.2.9/24
+              }
+            @high priority 50
+            @low priority 150
+            }
+            """);
 
     int exit = run(one, "--node", "alice=high", "--peer", "bob=low", "-o", directory);
 
@@ -330,32 +330,32 @@ class ImportCommandTest {
         Files.writeString(
             directory.resolve("a.conf"),
             """
-                        virtual_server 192.0.2.10 80 {
-                          real_server 198.51.100.21 80 {
-                            MISC_CHECK {
-                              misc_path "/usr/bin/test 'a  b' = 'a  b'"
-                            }
-                          }
-                          real_server 198.51.100.22 80 {
-                            MISC_CHECK {
-                              misc_path "/bin/sh -c 'exit 7'"
-                              misc_dynamic
-                            }
-                          }
-                          real_server 198.51.100.23 80 {
-                            MISC_CHECK {
-                              misc_path "/bin/sh -c 'exit 7'"
-                            }
-                          }
-                        }
-                        virtual_server 2001:db8::10 80 {
-                          real_server 2001:db8::1 80 {
-                            MISC_CHECK {
-                              misc_path "/bin/sh -c 'exit 6'"
-                            }
-                          }
-                        }
-                        """);
+            virtual_server 192.0.2.10 80 {
+              real_server 198.51.100.21 80 {
+                MISC_CHECK {
+                  misc_path "/usr/bin/test 'a  b' = 'a  b'"
+                }
+              }
+              real_server 198.51.100.22 80 {
+                MISC_CHECK {
+                  misc_path "/bin/sh -c 'exit 7'"
+                  misc_dynamic
+                }
+              }
+              real_server 198.51.100.23 80 {
+                MISC_CHECK {
+                  misc_path "/bin/sh -c 'exit 7'"
+                }
+              }
+            }
+            virtual_server 2001:db8::10 80 {
+              real_server 2001:db8::1 80 {
+                MISC_CHECK {
+                  misc_path "/bin/sh -c 'exit 6'"
+                }
+              }
+            }
+            """);
 
     assertEquals(0, run(file, "--node", "alice", "-o", directory), out.toString());
 
@@ -374,21 +374,21 @@ class ImportCommandTest {
         Files.writeString(
             directory.resolve("a.conf"),
             """
-                        virtual_server 192.0.2.10 80 {
-                          lb_kind NAT
-                          real_server 198.51.100.21 8080 {
-                            MISC_CHECK {
-                              misc_path "/bin/sh -c 'exit 6'"
-                            }
-                          }
-                          real_server 198.51.100.21 %s {
-                            lvs_method %s
-                            MISC_CHECK {
-                              misc_path "/bin/sh -c 'exit 7'"
-                            }
-                          }
-                        }
-                        """
+            virtual_server 192.0.2.10 80 {
+              lb_kind NAT
+              real_server 198.51.100.21 8080 {
+                MISC_CHECK {
+                  misc_path "/bin/sh -c 'exit 6'"
+                }
+              }
+              real_server 198.51.100.21 %s {
+                lvs_method %s
+                MISC_CHECK {
+                  misc_path "/bin/sh -c 'exit 7'"
+                }
+              }
+            }
+            """
                 .formatted(port, method));
 
     assertEquals(0, run(file, "--node", "alice", "-o", directory), out.toString());
@@ -419,13 +419,13 @@ class ImportCommandTest {
     assertEquals(0, exit, err.toString());
     assertEquals(
         """
-                # IPVS where available, for direct routing.
-                dataplane = auto
+        # IPVS where available, for direct routing.
+        dataplane = auto
 
-                virtual = 192.0.2.9:80
-                    real = 192.0.2.1:80 gate
-                    comment = \u00c5rhus
-                """,
+        virtual = 192.0.2.9:80
+            real = 192.0.2.1:80 gate
+            comment = \u00c5rhus
+        """,
         out.toString());
   }
 

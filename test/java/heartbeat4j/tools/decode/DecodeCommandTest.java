@@ -94,10 +94,8 @@ class DecodeCommandTest {
     assertTrue(json.get("good").getAsBoolean());
     assertFalse(json.getAsJsonArray("signatures").isEmpty());
     json.getAsJsonArray("signatures")
-        .forEach(
-            signature ->
-                assertEquals(
-                    "not checked", signature.getAsJsonObject().get("verdict").getAsString()));
+        .forEach(signature ->
+            assertEquals("not checked", signature.getAsJsonObject().get("verdict").getAsString()));
   }
 
   @Test

@@ -70,13 +70,12 @@ class ImportFuzzTest {
     IncludeResolver includes =
         (name, _) -> List.of(new IncludeResolver.Source(name, files.getOrDefault(name, "")));
 
-    assertDoesNotThrow(
-        () ->
-            KeepalivedImport.run(
-                List.of(new Input("alice", "a", files.get("a"))),
-                List.of("bob"),
-                includes,
-                "00".repeat(32)));
+    assertDoesNotThrow(() ->
+        KeepalivedImport.run(
+            List.of(new Input("alice", "a", files.get("a"))),
+            List.of("bob"),
+            includes,
+            "00".repeat(32)));
   }
 
   @Property(tries = 2000, seed = "1", shrinking = ShrinkingMode.BOUNDED)

@@ -31,16 +31,16 @@ class ImportLimitsTest {
         Arguments.of(
             "200000 checks",
             """
-                        ~SEQ(N, 500) vrrp_instance V${N} { }
-                        vrrp_sync_group G {
-                        group {
-                        ~SEQ(N, 500) V${N}
-                        }
-                        track_interface {
-                        ~SEQ(N, 401) eth${N}
-                        }
-                        }
-                        """),
+            ~SEQ(N, 500) vrrp_instance V${N} { }
+            vrrp_sync_group G {
+            group {
+            ~SEQ(N, 500) V${N}
+            }
+            track_interface {
+            ~SEQ(N, 401) eth${N}
+            }
+            }
+            """),
         Arguments.of("1000 included files", "include more"),
         Arguments.of("5000 instances", "~SEQ(N, 5001) vrrp_instance V${N} { }"),
         Arguments.of("500 resources", INSTANCE.formatted("virtual_ipaddress", addresses(501))),
@@ -48,11 +48,11 @@ class ImportLimitsTest {
         Arguments.of(
             "20000 real servers",
             """
-                        virtual_server_group G { 192.0.2.1-250 80 }
-                        virtual_server group G {
-                        ~SEQ(N, 81) real_server 198.51.100.${N} 80 { }
-                        }
-                        """));
+            virtual_server_group G { 192.0.2.1-250 80 }
+            virtual_server group G {
+            ~SEQ(N, 81) real_server 198.51.100.${N} 80 { }
+            }
+            """));
   }
 
   private static String addresses(int count) {

@@ -67,11 +67,10 @@ class ImportValidityTest {
     }
 
     Statistics.collect(outcome);
-    Statistics.coverage(
-        coverage -> {
-          coverage.check("valid").count(count -> count >= 200);
-          coverage.check("announced").count(count -> count >= 100);
-        });
+    Statistics.coverage(coverage -> {
+      coverage.check("valid").count(count -> count >= 200);
+      coverage.check("announced").count(count -> count >= 100);
+    });
   }
 
   private static ImportResult runImport(String text) {

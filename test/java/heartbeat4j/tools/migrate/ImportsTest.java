@@ -132,12 +132,11 @@ class ImportsTest {
         .forEach(task -> lines.add("to do: " + task));
     ready
         .files()
-        .forEach(
-            (name, text) -> {
-              if (!name.equals(ConfigFiles.AUTHKEYS)) {
-                text.lines().filter(ImportsTest::isRelevant).forEach(lines::add);
-              }
-            });
+        .forEach((name, text) -> {
+          if (!name.equals(ConfigFiles.AUTHKEYS)) {
+            text.lines().filter(ImportsTest::isRelevant).forEach(lines::add);
+          }
+        });
     return lines;
   }
 

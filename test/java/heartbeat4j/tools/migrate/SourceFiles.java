@@ -95,13 +95,12 @@ record SourceFiles(String name, List<String> hosts, Map<String, String> files) {
 
   private static SourceFiles of(String name, List<String> hosts, Map<String, String> texts) {
     Map<String, String> files = new TreeMap<>();
-    texts.forEach(
-        (file, text) -> {
-          boolean included = name.startsWith("include") && file.startsWith("conf.d/");
-          if (hosts.contains(file) || included) {
-            files.put(file, text);
-          }
-        });
+    texts.forEach((file, text) -> {
+      boolean included = name.startsWith("include") && file.startsWith("conf.d/");
+      if (hosts.contains(file) || included) {
+        files.put(file, text);
+      }
+    });
     return new SourceFiles(name, hosts, files);
   }
 
@@ -142,26 +141,25 @@ record SourceFiles(String name, List<String> hosts, Map<String, String> files) {
   /** Returns all tokens outside comments, without using the product's tokenizer. */
   List<Word> words() {
     List<Word> words = new ArrayList<>();
-    files.forEach(
-        (file, text) -> {
-          int start = 0;
-          int number = 1;
-          for (String line : text.split("\n", -1)) {
-            String plain = COMMENT.matcher(line).replaceFirst("$1");
-            Matcher word = WORD.matcher(plain);
-            while (word.find()) {
-              if (word.group().equals("=")) {
-                continue;
-              }
-              int mark = line.startsWith("\u00ef\u00bb\u00bf") ? 3 : 0;
-              SourcePosition place = new SourcePosition(file, number, word.start() + 1 - mark);
-              int at = start + word.start();
-              words.add(new Word(place, at, word.group(), plain.strip()));
-            }
-            start += line.length() + 1;
-            number++;
+    files.forEach((file, text) -> {
+      int start = 0;
+      int number = 1;
+      for (String line : text.split("\n", -1)) {
+        String plain = COMMENT.matcher(line).replaceFirst("$1");
+        Matcher word = WORD.matcher(plain);
+        while (word.find()) {
+          if (word.group().equals("=")) {
+            continue;
           }
-        });
+          int mark = line.startsWith("\u00ef\u00bb\u00bf") ? 3 : 0;
+          SourcePosition place = new SourcePosition(file, number, word.start() + 1 - mark);
+          int at = start + word.start();
+          words.add(new Word(place, at, word.group(), plain.strip()));
+        }
+        start += line.length() + 1;
+        number++;
+      }
+    });
     return words;
   }
 

@@ -17,24 +17,24 @@ import org.junit.jupiter.api.Test;
 class VerdictsTest {
   private static final String INSTANCE =
       """
-            vrrp_script chk {
-              script "/bin/true"
-            }
-            vrrp_track_process prc {
-              process cat
-            }
-            track_file fil {
-              file /tmp/none
-            }
-            vrrp_instance V1 {
-              interface eth0
-              virtual_router_id 5
-              virtual_ipaddress {
-                192.0.2.100/24
-              }
-              %s
-            }
-            """;
+      vrrp_script chk {
+        script "/bin/true"
+      }
+      vrrp_track_process prc {
+        process cat
+      }
+      track_file fil {
+        file /tmp/none
+      }
+      vrrp_instance V1 {
+        interface eth0
+        virtual_router_id 5
+        virtual_ipaddress {
+          192.0.2.100/24
+        }
+        %s
+      }
+      """;
 
   private static final String SERVICE =
       "checktimeout=3\n%s\nvirtual=192.0.2.10:80\n\treal=192.0.2.101:80 gate 1\n%s\n";

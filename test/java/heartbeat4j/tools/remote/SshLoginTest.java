@@ -22,12 +22,12 @@ class SshLoginTest {
   /** Answers -G as ssh does, with a port of its own for "Bob", and otherwise runs a script. */
   private static final String MOCK_SSH =
       """
-            case "$*" in
-                *' -G -- Bob') printf 'hostname 127.0.0.1\\nport 1\\n' ;;
-                *' -G -- '*) printf 'hostname 127.0.0.1\\nport %d\\n' ;;
-                *) eval "$0" ;;
-            esac
-            """;
+      case "$*" in
+          *' -G -- Bob') printf 'hostname 127.0.0.1\\nport 1\\n' ;;
+          *' -G -- '*) printf 'hostname 127.0.0.1\\nport %d\\n' ;;
+          *) eval "$0" ;;
+      esac
+      """;
 
   private ServerSocket server;
 
@@ -81,10 +81,10 @@ class SshLoginTest {
   void changedHostKeyIsOneLineWithItsRemedy() {
     String script =
         """
-                printf '%s\\r\\n' @@@@ 'Offending ED25519 key in /etc/ssh/ssh_known_hosts:3' \\
-                    'Host key for bob has changed and you have requested strict checking.' >&2
-                exit 255
-                """;
+        printf '%s\\r\\n' @@@@ 'Offending ED25519 key in /etc/ssh/ssh_known_hosts:3' \\
+            'Host key for bob has changed and you have requested strict checking.' >&2
+        exit 255
+        """;
 
     String message = fail(script).getMessage();
 

@@ -39,24 +39,24 @@ class ObserverViewTest {
 
     assertEquals(
         """
-                third is observing (sends no packets, starts no resources), no hand-over
-                heartbeat 5.0.0 (heartbeat4j), pid 4711, auto_failback off
+        third is observing (sends no packets, starts no resources), no hand-over
+        heartbeat 5.0.0 (heartbeat4j), pid 4711, auto_failback off
 
-                NODE       STATE   HOLDS  LAST SEEN  LINKS
-                primary    active  none   0.4 s ago  eth0 up
-                secondary  active  -      0.4 s ago  eth0 up
+        NODE       STATE   HOLDS  LAST SEEN  LINKS
+        primary    active  none   0.4 s ago  eth0 up
+        secondary  active  -      0.4 s ago  eth0 up
 
-                GROUP       ANNOUNCED BY  PREFERS    HEARTBEAT4J WOULD  REASON
-                192.0.2.10  unknown       primary    run it on primary  nobody holds it
-                192.0.2.11  unknown       secondary  wait               nobody holds it
+        GROUP       ANNOUNCED BY  PREFERS    HEARTBEAT4J WOULD  REASON
+        192.0.2.10  unknown       primary    run it on primary  nobody holds it
+        192.0.2.11  unknown       secondary  wait               nobody holds it
 
-                LAST DECISIONS
-                  60 s ago: node secondary: is dead
-                    why: it was silent
+        LAST DECISIONS
+          60 s ago: node secondary: is dead
+            why: it was silent
 
-                Different from heartbeat4j
-                  nobody has it
-                """,
+        Different from heartbeat4j
+          nobody has it
+        """,
         out.toString());
   }
 

@@ -30,9 +30,8 @@ final class DataPlaneChoice {
   DataPlaneKind resolve(Optional<Setting> directive, SortedMap<Integer, VirtualService> services) {
     String value = directive.map(Setting::text).orElse("");
     if (value.equals("nftables")) {
-      services.forEach(
-          (line, service) ->
-              ipvsOnlyFeature(service).ifPresent(f -> reportNftablesConflict(line, f)));
+      services.forEach((line, service) ->
+          ipvsOnlyFeature(service).ifPresent(f -> reportNftablesConflict(line, f)));
       return DataPlaneKind.NFTABLES;
     }
     if (value.equals("ipvs")) {

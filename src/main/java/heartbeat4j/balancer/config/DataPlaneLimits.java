@@ -63,15 +63,14 @@ final class DataPlaneLimits {
       HostResolver host,
       Problems problems) {
     DataPlaneLimits limits = new DataPlaneLimits(host, globals.syncSettings());
-    services.forEach(
-        (line, service) -> {
-          limits.line = line;
-          limits.validateForAnyDataPlane(service);
-          switch (plane) {
-            case NFTABLES -> limits.validateForNftables(service);
-            case IPVS -> limits.validateForIpvs(service);
-          }
-        });
+    services.forEach((line, service) -> {
+      limits.line = line;
+      limits.validateForAnyDataPlane(service);
+      switch (plane) {
+        case NFTABLES -> limits.validateForNftables(service);
+        case IPVS -> limits.validateForIpvs(service);
+      }
+    });
     limits.messages.forEach((message, lines) -> report(message, lines, problems));
     if (plane == DataPlaneKind.NFTABLES) {
       for (String directive : List.of("ipvs_sync", "ipvs_syncid")) {
@@ -126,10 +125,8 @@ final class DataPlaneLimits {
         service.schedulerFlags().isPresent() && !usesSourceHashScheduler(service),
         "schedflags has no effect: only the schedulers sh and mh have flags");
     findUnknownSchedulerFlag(service)
-        .ifPresent(
-            flag ->
-                warnIf(
-                    usesSourceHashScheduler(service), "schedflags: ignoring unknown flag " + flag));
+        .ifPresent(flag ->
+            warnIf(usesSourceHashScheduler(service), "schedflags: ignoring unknown flag " + flag));
     noteIf(
         service.servers().stream()
             .anyMatch(it -> lowerThreshold(it) > 0 && upperThreshold(it) == 0),

@@ -60,72 +60,72 @@ public record DirectorDirective(String name, List<Scope> scopes, Kind kind) {
   /** Name, allowed scopes (Global, Service, sErver) and value syntax. */
   private static final String TABLE =
       """
-            agentport SE PORT
-            alpha SE TRUTH
-            autoreload G TRUTH
-            cafile S QUOTED
-            callback G QUOTED
-            checkcommand S TEXT
-            checkcount GS POSITIVE
-            checkinterval GSE POSITIVE
-            checkport SE PORT
-            checktimeout GSE POSITIVE
-            checktype SE CHECKTYPE
-            cleanstop GS TRUTH
-            comment S REMARK
-            database S QUOTED
-            dataplane G DATAPLANE
-            digest SE DIGEST
-            dynamicweight SE TRUTH
-            emailalert GS TEXT
-            emailalertfreq GS NUMBER
-            emailalertfrom G SENDER
-            emailalertstatus GS STATES
-            execute G REMARK
-            failover S TRUTH
-            failurecount GSE POSITIVE
-            fallback GS FALLBACK
-            fallback6 GS FALLBACK
-            fallbackcommand GS TEXT
-            fork G TRUTH
-            httpmethod S METHOD
-            hysteresis S NUMBER
-            ipvs_sync G SYNC_INTERFACE
-            ipvs_syncid G SYNC_ID
-            load S QUOTED
-            logfile G QUOTED
-            login S QUOTED
-            maintenancedir G TEXT
-            monitorfile S TEXT
-            negotiatetimeout GS POSITIVE
-            netmask S NETMASK
-            nodes S NODES
-            notify_down S TEXT
-            notify_up S TEXT
-            omega S TRUTH
-            ops S TRUTH
-            passive GS TRUTH
-            passwd S QUOTED
-            persistent S NUMBER
-            protocol S PROTOCOL
-            quiescent GSE TRUTH
-            quorum S POSITIVE
-            quorum_down S TEXT
-            quorum_up S TEXT
-            readdquiescent G TRUTH
-            receive S QUOTED
-            request S QUOTED
-            risecount GSE POSITIVE
-            schedflags S TEXT
-            scheduler S SCHEDULER
-            secret S QUOTED
-            service SE SERVICE
-            servicename S REMARK
-            smtp GS MAIL_SERVER
-            status SE STATUS
-            supervised G TRUTH
-            virtualhost SE HOST_HEADER
-            """;
+      agentport SE PORT
+      alpha SE TRUTH
+      autoreload G TRUTH
+      cafile S QUOTED
+      callback G QUOTED
+      checkcommand S TEXT
+      checkcount GS POSITIVE
+      checkinterval GSE POSITIVE
+      checkport SE PORT
+      checktimeout GSE POSITIVE
+      checktype SE CHECKTYPE
+      cleanstop GS TRUTH
+      comment S REMARK
+      database S QUOTED
+      dataplane G DATAPLANE
+      digest SE DIGEST
+      dynamicweight SE TRUTH
+      emailalert GS TEXT
+      emailalertfreq GS NUMBER
+      emailalertfrom G SENDER
+      emailalertstatus GS STATES
+      execute G REMARK
+      failover S TRUTH
+      failurecount GSE POSITIVE
+      fallback GS FALLBACK
+      fallback6 GS FALLBACK
+      fallbackcommand GS TEXT
+      fork G TRUTH
+      httpmethod S METHOD
+      hysteresis S NUMBER
+      ipvs_sync G SYNC_INTERFACE
+      ipvs_syncid G SYNC_ID
+      load S QUOTED
+      logfile G QUOTED
+      login S QUOTED
+      maintenancedir G TEXT
+      monitorfile S TEXT
+      negotiatetimeout GS POSITIVE
+      netmask S NETMASK
+      nodes S NODES
+      notify_down S TEXT
+      notify_up S TEXT
+      omega S TRUTH
+      ops S TRUTH
+      passive GS TRUTH
+      passwd S QUOTED
+      persistent S NUMBER
+      protocol S PROTOCOL
+      quiescent GSE TRUTH
+      quorum S POSITIVE
+      quorum_down S TEXT
+      quorum_up S TEXT
+      readdquiescent G TRUTH
+      receive S QUOTED
+      request S QUOTED
+      risecount GSE POSITIVE
+      schedflags S TEXT
+      scheduler S SCHEDULER
+      secret S QUOTED
+      service SE SERVICE
+      servicename S REMARK
+      smtp GS MAIL_SERVER
+      status SE STATUS
+      supervised G TRUTH
+      virtualhost SE HOST_HEADER
+      """;
 
   public static final Map<String, DirectorDirective> ALL = parseTable();
 
@@ -157,13 +157,12 @@ public record DirectorDirective(String name, List<Scope> scopes, Kind kind) {
       String[] parts = row.split(" ");
       List<Scope> scopes =
           Arrays.stream(parts[1].split(""))
-              .map(
-                  letter ->
-                      switch (letter) {
-                        case "G" -> Scope.GLOBAL;
-                        case "S" -> Scope.SERVICE;
-                        default -> Scope.SERVER;
-                      })
+              .map(letter ->
+                  switch (letter) {
+                    case "G" -> Scope.GLOBAL;
+                    case "S" -> Scope.SERVICE;
+                    default -> Scope.SERVER;
+                  })
               .toList();
       all.put(parts[0], new DirectorDirective(parts[0], scopes, Kind.valueOf(parts[2])));
     }

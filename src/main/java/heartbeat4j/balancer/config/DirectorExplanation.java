@@ -186,9 +186,8 @@ public final class DirectorExplanation {
       hosts.computeIfAbsent(description, _ -> new ArrayList<>()).add(server.endpoint().toString());
     }
     return hosts.entrySet().stream()
-        .map(
-            entry ->
-                "  " + serverSentencePrefix(entry.getValue(), hosts.size() == 1) + entry.getKey())
+        .map(entry ->
+            "  " + serverSentencePrefix(entry.getValue(), hosts.size() == 1) + entry.getKey())
         .toList();
   }
 

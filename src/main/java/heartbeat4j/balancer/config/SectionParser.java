@@ -259,27 +259,24 @@ final class SectionParser {
     }
     values
         .parse(directive, line.number(), setting.group(2), section)
-        .ifPresent(
-            parsed -> {
-              storeSetting(directive, parsed, section);
-              if (COMMENT_IN_VALUE.matcher(parsed.text()).find()
-                  && !setting.group(2).endsWith("\"")) {
-                problems.at(line.number()).warn(DirectiveValues.GLOBAL_COMMENT, name);
-              }
-              String written = directive.formatValue(parsed.text(), setting.group(2));
-              section.entries.add(new Entry(name, written, line.comment()));
-            });
+        .ifPresent(parsed -> {
+          storeSetting(directive, parsed, section);
+          if (COMMENT_IN_VALUE.matcher(parsed.text()).find() && !setting.group(2).endsWith("\"")) {
+            problems.at(line.number()).warn(DirectiveValues.GLOBAL_COMMENT, name);
+          }
+          String written = directive.formatValue(parsed.text(), setting.group(2));
+          section.entries.add(new Entry(name, written, line.comment()));
+        });
   }
 
   private void parseRealServer(Line line, String name, String value, Section section) {
     Optional<ServerLine> server =
         ServerLine.parse(new Setting(line.number(), value), section, problems, host);
     section.invalidServers |= server.isEmpty();
-    server.ifPresent(
-        parsed -> {
-          section.servers.add(parsed);
-          section.entries.add(new Entry(name, parsed.canonicalText(), line.comment()));
-        });
+    server.ifPresent(parsed -> {
+      section.servers.add(parsed);
+      section.entries.add(new Entry(name, parsed.canonicalText(), line.comment()));
+    });
   }
 
   static String familyName(boolean v6) {
@@ -294,13 +291,12 @@ final class SectionParser {
     }
     section
         .put(directive.name(), setting)
-        .ifPresent(
-            before ->
-                problems
-                    .at(setting.line())
-                    .warn(
-                        "%s is also set on line %d; this later value is used",
-                        directive.name(), before.line()));
+        .ifPresent(before ->
+            problems
+                .at(setting.line())
+                .warn(
+                    "%s is also set on line %d; this later value is used",
+                    directive.name(), before.line()));
   }
 
   private void reportUnknownDirective(int line, String name, Scope scope) {

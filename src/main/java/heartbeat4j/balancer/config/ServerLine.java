@@ -67,10 +67,9 @@ record ServerLine(
     }
     Optional<String> last = Optional.ofNullable(address.group(2));
     if (last.flatMap(end -> Endpoint.parseLiteral(end, section.v6))
-        .flatMap(
-            end ->
-                Endpoint.parseLiteral(address.group(1), section.v6)
-                    .map(begin -> EndpointResolver.isAscendingRange(begin, end)))
+        .flatMap(end ->
+            Endpoint.parseLiteral(address.group(1), section.v6)
+                .map(begin -> EndpointResolver.isAscendingRange(begin, end)))
         .equals(Optional.of(false))) {
       problems.at(line).error(EndpointResolver.DESCENDING_RANGE_ERROR);
       return Optional.empty();

@@ -74,12 +74,11 @@ final class ServiceAssembler {
       globals.get("fallback" + suffix).ifPresent(f -> parseFallback(f, !suffix.isEmpty(), 0));
     }
     reportExtensionDirectives(globals);
-    services.forEach(
-        (line, service) -> {
-          if (registerService(line, service.virtual())) {
-            serverCount += service.servers().size();
-          }
-        });
+    services.forEach((line, service) -> {
+      if (registerService(line, service.virtual())) {
+        serverCount += service.servers().size();
+      }
+    });
     String node = host.nodeName();
     for (Section section : sections.services) {
       validateNodes(section, node);
@@ -165,11 +164,10 @@ final class ServiceAssembler {
     }
     return number.isEmpty()
         ? Optional.empty()
-        : address.map(
-            a ->
-                new ServiceAddress.Address(
-                    Protocol.valueOf(protocol.toUpperCase(Locale.ROOT)),
-                    new Endpoint(a, number.getAsInt())));
+        : address.map(a ->
+            new ServiceAddress.Address(
+                Protocol.valueOf(protocol.toUpperCase(Locale.ROOT)),
+                new Endpoint(a, number.getAsInt())));
   }
 
   private Optional<VirtualService> buildService(Section section, ServiceAddress virtual) {
@@ -224,14 +222,13 @@ final class ServiceAssembler {
   private void reportExtensionDirectives(Section section) {
     section
         .directives()
-        .forEach(
-            (directive, setting) -> {
-              if (DirectorDirective.isExtension(directive)) {
-                problems
-                    .at(setting.line())
-                    .note("%s is a heartbeat4j extension; ldirectord rejects it", directive);
-              }
-            });
+        .forEach((directive, setting) -> {
+          if (DirectorDirective.isExtension(directive)) {
+            problems
+                .at(setting.line())
+                .note("%s is a heartbeat4j extension; ldirectord rejects it", directive);
+          }
+        });
   }
 
   /** Caps a quorum setting at the value that the total server weight can reach. */
@@ -302,13 +299,12 @@ final class ServiceAssembler {
       ServerLine line, Section section, int port, ServerCheckBuilder checks, List<RealServer> all) {
     line.options()
         .directives()
-        .forEach(
-            (directive, value) ->
-                problems
-                    .at(line.line())
-                    .note(
-                        "%s:%s is a heartbeat4j extension; ldirectord ignores it",
-                        directive, value.text()));
+        .forEach((directive, value) ->
+            problems
+                .at(line.line())
+                .note(
+                    "%s:%s is a heartbeat4j extension; ldirectord ignores it",
+                    directive, value.text()));
     Optional<InetAddress> first =
         endpointResolver.resolveAddress(line.line(), line.host(), section.v6);
     Optional<InetAddress> last =
@@ -400,10 +396,9 @@ final class ServiceAssembler {
         sectionOrGlobalSetting(section, "emailalertstatus").map(Setting::text).orElse("all");
     List<State> states =
         Arrays.stream(State.values())
-            .filter(
-                state ->
-                    List.of(when.split(",")).contains(state.name().toLowerCase(Locale.ROOT))
-                        || List.of(when.split(",")).contains("all"))
+            .filter(state ->
+                List.of(when.split(",")).contains(state.name().toLowerCase(Locale.ROOT))
+                    || List.of(when.split(",")).contains("all"))
             .toList();
     return new AlertSettings(
         to,

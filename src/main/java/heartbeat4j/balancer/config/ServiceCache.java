@@ -44,14 +44,13 @@ public final class ServiceCache {
       }
       globalsText = others.toString();
       if (globalsText.equals(cache.globalsText)) {
-        blocks.forEach(
-            (first, block) -> {
-              VirtualService service = cache.services.get(block);
-              if (service != null) {
-                cachedServices.put(first, service);
-                Arrays.fill(lines, first - 1, findServiceEndLine(lines, first - 1), "");
-              }
-            });
+        blocks.forEach((first, block) -> {
+          VirtualService service = cache.services.get(block);
+          if (service != null) {
+            cachedServices.put(first, service);
+            Arrays.fill(lines, first - 1, findServiceEndLine(lines, first - 1), "");
+          }
+        });
       }
       textToParse = cachedServices.isEmpty() ? text : String.join("\n", lines);
     }

@@ -52,13 +52,12 @@ final class UnsupportedFeatures {
   List<Problem> finishValidation(Section globals) {
     globals
         .get("execute")
-        .ifPresent(
-            file ->
-                problems
-                    .at(file.line())
-                    .warn(
-                        "execute: %s is not run; add it to haresources as a separate resource",
-                        file.text()));
+        .ifPresent(file ->
+            problems
+                .at(file.line())
+                .warn(
+                    "execute: %s is not run; add it to haresources as a separate resource",
+                    file.text()));
     for (var directive : NOT_NEEDED.entrySet()) {
       globals
           .get(directive.getKey())
@@ -67,14 +66,13 @@ final class UnsupportedFeatures {
     globals
         .get("readdquiescent")
         .filter(it -> !it.isYes())
-        .ifPresent(
-            it ->
-                problems
-                    .at(it.line())
-                    .note(
-                        "readdquiescent = no has no effect: a new"
-                            + " server has weight 0 until its first"
-                            + " successful health check"));
+        .ifPresent(it ->
+            problems
+                .at(it.line())
+                .note(
+                    "readdquiescent = no has no effect: a new"
+                        + " server has weight 0 until its first"
+                        + " successful health check"));
     globals.get("callback").ifPresent(it -> validateCommand(it.line(), "callback", it.text()));
     return problems.toSortedList();
   }
@@ -137,13 +135,12 @@ final class UnsupportedFeatures {
       validateCaFile(line, exchange.trust());
       SqlDriver.of(exchange.kind())
           .filter(driver -> !host.fileExists(driver.file()))
-          .ifPresent(
-              driver ->
-                  problems
-                      .at(line)
-                      .error(
-                          "service = %s needs %s: %s",
-                          exchange.kind().word(), driver.file(), driver.remedy()));
+          .ifPresent(driver ->
+              problems
+                  .at(line)
+                  .error(
+                      "service = %s needs %s: %s",
+                      exchange.kind().word(), driver.file(), driver.remedy()));
     }
   }
 

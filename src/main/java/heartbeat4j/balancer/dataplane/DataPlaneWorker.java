@@ -71,22 +71,20 @@ public final class DataPlaneWorker implements AutoCloseable {
   }
 
   private <T> CompletableFuture<T> submit(Supplier<T> work) {
-    return worker.submit(
-        () -> {
-          try {
-            return work.get();
-          } finally {
-            publishSnapshot();
-          }
-        });
+    return worker.submit(() -> {
+      try {
+        return work.get();
+      } finally {
+        publishSnapshot();
+      }
+    });
   }
 
   private CompletableFuture<Boolean> submitRunnable(Runnable work) {
-    return submit(
-        () -> {
-          work.run();
-          return true;
-        });
+    return submit(() -> {
+      work.run();
+      return true;
+    });
   }
 
   private void execute(Runnable work) {
@@ -115,11 +113,10 @@ public final class DataPlaneWorker implements AutoCloseable {
     }
     desired = Optional.of(new Desired(next, distributions));
     if (!applyQueued.getAndSet(true)) {
-      execute(
-          () -> {
-            applyQueued.set(false);
-            applyDistributions(configureLatestFiles());
-          });
+      execute(() -> {
+        applyQueued.set(false);
+        applyDistributions(configureLatestFiles());
+      });
     }
   }
 
@@ -148,13 +145,12 @@ public final class DataPlaneWorker implements AutoCloseable {
 
   /** See {@link DataPlane#adoptActiveFile}. */
   public void adoptActiveFile(String name) {
-    execute(
-        () -> {
-          if (files.containsKey(name)) {
-            active.put(name, serviceAddressesOf(name));
-            plane.adoptActiveFile(name);
-          }
-        });
+    execute(() -> {
+      if (files.containsKey(name)) {
+        active.put(name, serviceAddressesOf(name));
+        plane.adoptActiveFile(name);
+      }
+    });
   }
 
   /** See {@link DataPlane#prepareForTakeover}. */
@@ -166,46 +162,42 @@ public final class DataPlaneWorker implements AutoCloseable {
   public CompletableFuture<Optional<String>> activateFile(
       String name, Map<String, DirectorFile> next, List<TrafficDistribution> distributions) {
     desired = Optional.of(new Desired(next, distributions));
-    return submit(
-        () -> {
-          List<TrafficDistribution> latest = configureLatestFiles();
-          if (!files.containsKey(name)) {
-            return Optional.of(name + " is not loaded");
-          }
-          if (active.put(name, serviceAddressesOf(name)) == null) {
-            plane.activateFile(name);
-          }
-          applyDistributions(latest);
-          return plane.status().error();
-        });
+    return submit(() -> {
+      List<TrafficDistribution> latest = configureLatestFiles();
+      if (!files.containsKey(name)) {
+        return Optional.of(name + " is not loaded");
+      }
+      if (active.put(name, serviceAddressesOf(name)) == null) {
+        plane.activateFile(name);
+      }
+      applyDistributions(latest);
+      return plane.status().error();
+    });
   }
 
   /** Never fails: a broken data plane must not keep the group from moving. */
   public CompletableFuture<Boolean> deactivateFile(String name) {
-    return submitRunnable(
-        () -> {
-          if (active.remove(name) != null) {
-            plane.deactivateFile(name);
-          }
-        });
+    return submitRunnable(() -> {
+      if (active.remove(name) != null) {
+        plane.deactivateFile(name);
+      }
+    });
   }
 
   /** Stops all forwarding. */
   public CompletableFuture<Boolean> removeKernelState() {
-    return submitRunnable(
-        () -> {
-          stopped = true;
-          plane.removeKernelState();
-        });
+    return submitRunnable(() -> {
+      stopped = true;
+      plane.removeKernelState();
+    });
   }
 
   @Override
   public void close() {
-    execute(
-        () -> {
-          stopped = true;
-          plane.close();
-        });
+    execute(() -> {
+      stopped = true;
+      plane.close();
+    });
     worker.shutDown(CLOSE_TIMEOUT);
   }
 }

@@ -60,20 +60,19 @@ public final class ForwardingSysctls {
   public List<String> enforce(Map<String, String> wanted) {
     List<String> failures = new ArrayList<>();
     Map<String, String> originals = readOriginals();
-    wanted.forEach(
-        (name, value) -> {
-          try {
-            String current = read(name);
-            if (!current.equals(value)) {
-              originals.putIfAbsent(name, current);
-              saveOriginals(originals);
-              Files.writeString(sysctls.resolve(name), value);
-              log.accept("set sysctl %s to %s (was %s)".formatted(name, value, current));
-            }
-          } catch (IOException e) {
-            failures.add("cannot set sysctl %s to %s: %s".formatted(name, value, e));
-          }
-        });
+    wanted.forEach((name, value) -> {
+      try {
+        String current = read(name);
+        if (!current.equals(value)) {
+          originals.putIfAbsent(name, current);
+          saveOriginals(originals);
+          Files.writeString(sysctls.resolve(name), value);
+          log.accept("set sysctl %s to %s (was %s)".formatted(name, value, current));
+        }
+      } catch (IOException e) {
+        failures.add("cannot set sysctl %s to %s: %s".formatted(name, value, e));
+      }
+    });
     return failures;
   }
 
@@ -86,15 +85,14 @@ public final class ForwardingSysctls {
 
   public void restore() {
     readOriginals()
-        .forEach(
-            (name, value) -> {
-              try {
-                Files.writeString(sysctls.resolve(name), value);
-                log.accept("restored sysctl %s to %s".formatted(name, value));
-              } catch (IOException e) {
-                log.accept("cannot restore sysctl %s: %s".formatted(name, e));
-              }
-            });
+        .forEach((name, value) -> {
+          try {
+            Files.writeString(sysctls.resolve(name), value);
+            log.accept("restored sysctl %s to %s".formatted(name, value));
+          } catch (IOException e) {
+            log.accept("cannot restore sysctl %s: %s".formatted(name, e));
+          }
+        });
     try {
       Files.deleteIfExists(file);
     } catch (IOException e) {

@@ -334,9 +334,8 @@ public final class IpvsDataPlane implements DataPlane {
   @Override
   public Status status() {
     Set<Server> servers = new HashSet<>();
-    connectionLimits.forEach(
-        (service, limits) ->
-            limits.fullServers().forEach(it -> servers.add(new Server(service, it))));
+    connectionLimits.forEach((service, limits) ->
+        limits.fullServers().forEach(it -> servers.add(new Server(service, it))));
     return new Status(error, setup.warnings(), setup.notes(), servers);
   }
 

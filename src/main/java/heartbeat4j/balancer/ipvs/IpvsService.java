@@ -213,19 +213,18 @@ public record IpvsService(String options, Map<Endpoint, Server> servers) {
     }
     Map<Endpoint, Server> present = kernel.map(IpvsService::servers).orElse(Map.of());
     List<String> drainCommands = new ArrayList<>();
-    servers.forEach(
-        (endpoint, wanted) -> {
-          Server server =
-              wanted.withKernelWeightIfUndecided(Optional.ofNullable(present.get(endpoint)));
-          if (!server.equals(present.get(endpoint))) {
-            String verb = present.containsKey(endpoint) ? "-e " : "-a ";
-            // A batch is not atomic. Servers are drained and removed last, so that one
-            // is always available.
-            boolean drains = server.weight() == 0 && present.containsKey(endpoint);
-            (drains ? drainCommands : commands)
-                .add(verb + key + serverOption(endpoint) + " " + server.ipvsadmArguments());
-          }
-        });
+    servers.forEach((endpoint, wanted) -> {
+      Server server =
+          wanted.withKernelWeightIfUndecided(Optional.ofNullable(present.get(endpoint)));
+      if (!server.equals(present.get(endpoint))) {
+        String verb = present.containsKey(endpoint) ? "-e " : "-a ";
+        // A batch is not atomic. Servers are drained and removed last, so that one
+        // is always available.
+        boolean drains = server.weight() == 0 && present.containsKey(endpoint);
+        (drains ? drainCommands : commands)
+            .add(verb + key + serverOption(endpoint) + " " + server.ipvsadmArguments());
+      }
+    });
     commands.addAll(drainCommands);
     present.keySet().stream()
         .filter(endpoint -> !servers.containsKey(endpoint))

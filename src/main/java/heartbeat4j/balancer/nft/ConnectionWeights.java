@@ -68,14 +68,13 @@ final class ConnectionWeights {
       return distributions;
     }
     return distributions.stream()
-        .map(
-            distribution ->
-                countedServices.contains(distribution.service().virtual())
-                    ? adjust(
-                        distribution,
-                        hasNewCounts,
-                        it -> openConnections.applyAsInt(distribution.service(), it))
-                    : distribution)
+        .map(distribution ->
+            countedServices.contains(distribution.service().virtual())
+                ? adjust(
+                    distribution,
+                    hasNewCounts,
+                    it -> openConnections.applyAsInt(distribution.service(), it))
+                : distribution)
         .toList();
   }
 
@@ -110,12 +109,8 @@ final class ConnectionWeights {
   /** The servers at their connection limit. */
   Set<DataPlane.Server> fullServers() {
     Set<DataPlane.Server> full = new HashSet<>();
-    states.forEach(
-        (service, state) ->
-            state
-                .limits()
-                .fullServers()
-                .forEach(it -> full.add(new DataPlane.Server(service, it))));
+    states.forEach((service, state) ->
+        state.limits().fullServers().forEach(it -> full.add(new DataPlane.Server(service, it))));
     return full;
   }
 }

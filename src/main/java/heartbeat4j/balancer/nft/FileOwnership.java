@@ -51,13 +51,11 @@ final class FileOwnership {
 
   void configure(Moment now, Map<String, DirectorFile> next) {
     files.keySet().retainAll(next.keySet());
-    next.forEach(
-        (name, file) -> {
-          Addresses addresses =
-              files.computeIfAbsent(name, _ -> new Addresses(now.plus(FIRST_FLUSH)));
-          addresses.services =
-              file.services().stream().map(VirtualService::virtual).collect(Collectors.toSet());
-        });
+    next.forEach((name, file) -> {
+      Addresses addresses = files.computeIfAbsent(name, _ -> new Addresses(now.plus(FIRST_FLUSH)));
+      addresses.services =
+          file.services().stream().map(VirtualService::virtual).collect(Collectors.toSet());
+    });
   }
 
   boolean isServiceActive(ServiceAddress service) {

@@ -73,12 +73,11 @@ public final class Firewall {
               .toList();
       table
           .chains()
-          .forEach(
-              (name, chain) -> {
-                if (isHookRelevant(chain.hook, services)) {
-                  inspectChain(table, name, blocks, notes);
-                }
-              });
+          .forEach((name, chain) -> {
+            if (isHookRelevant(chain.hook, services)) {
+              inspectChain(table, name, blocks, notes);
+            }
+          });
     }
     return new Report(blocks, notes);
   }

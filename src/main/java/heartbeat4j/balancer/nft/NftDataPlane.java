@@ -307,11 +307,10 @@ public final class NftDataPlane implements DataPlane {
     deadMarks = dead;
     if (!newlyDead.isEmpty()) {
       // A server may have recovered before its mark is processed.
-      runInBackground(
-          () ->
-              newlyDead.stream()
-                  .filter(it -> deadMarks.contains(it))
-                  .forEach(it -> netfilter.deleteConnections(it, -1)));
+      runInBackground(() ->
+          newlyDead.stream()
+              .filter(it -> deadMarks.contains(it))
+              .forEach(it -> netfilter.deleteConnections(it, -1)));
     }
     if (committedMarks != table.marks()) {
       deleteConnections(committedMarks.removedUdpMarks(table.marks()), -1);
@@ -337,10 +336,9 @@ public final class NftDataPlane implements DataPlane {
             .map(it -> ((ServiceAddress.Address) it).endpoint())
             .collect(Collectors.toSet());
     if (!services.isEmpty() && udpToSweep.getAndSet(services).isEmpty()) {
-      udpSweeper.execute(
-          () ->
-              netfilter.deleteUnmarkedUdpFlows(
-                  udpToSweep.getAndSet(Set.of()), ServerMarks.FIRST, ServerMarks.MASK));
+      udpSweeper.execute(() ->
+          netfilter.deleteUnmarkedUdpFlows(
+              udpToSweep.getAndSet(Set.of()), ServerMarks.FIRST, ServerMarks.MASK));
     }
   }
 

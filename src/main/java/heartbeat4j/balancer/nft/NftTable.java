@@ -297,12 +297,11 @@ public final class NftTable {
       ServiceRules rules, Map<String, String> existingMaps, NftTransaction transaction) {
     rules
         .dynamicMapDeclarations()
-        .forEach(
-            (name, declaration) -> {
-              if (!declaration.equals(existingMaps.get(name))) {
-                transaction.declareMap(rules.family(), name, declaration);
-              }
-            });
+        .forEach((name, declaration) -> {
+          if (!declaration.equals(existingMaps.get(name))) {
+            transaction.declareMap(rules.family(), name, declaration);
+          }
+        });
   }
 
   /** Marks that must have no connections: servers that are out, and an unused UDP fallback. */

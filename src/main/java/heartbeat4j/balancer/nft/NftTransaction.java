@@ -91,9 +91,8 @@ final class NftTransaction {
     flushedChains.forEach(
         chain -> text.append("add chain " + chain + "\nflush chain " + chain + "\n"));
     droppedMaps.forEach(map -> text.append("delete map " + map + "\n"));
-    tables.forEach(
-        (family, content) ->
-            text.append("table " + family.table + " {\n").append(content).append("}\n"));
+    tables.forEach((family, content) ->
+        text.append("table " + family.table + " {\n").append(content).append("}\n"));
     added.forEach((map, all) -> text.append("add element " + map + " { " + all + " }\n"));
     return text.toString();
   }

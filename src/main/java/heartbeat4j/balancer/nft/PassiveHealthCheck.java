@@ -88,10 +88,8 @@ public final class PassiveHealthCheck {
         .filter(server -> hasTimedOut(now, server.getValue()))
         .map(Map.Entry::getKey)
         .toList()
-        .forEach(
-            mark ->
-                reportFailure(
-                    mark, FAILURE_THRESHOLD + " consecutive client connections timed out"));
+        .forEach(mark ->
+            reportFailure(mark, FAILURE_THRESHOLD + " consecutive client connections timed out"));
   }
 
   private static boolean hasTimedOut(Moment now, Server server) {

@@ -145,15 +145,14 @@ final class ServerMarks {
   /** The marks of UDP servers that are missing from the next assignments. */
   List<Integer> removedUdpMarks(ServerMarks next) {
     List<Integer> removed = new ArrayList<>();
-    services.forEach(
-        (name, service) -> {
-          if (service.udp()) {
-            Map<Endpoint, Integer> left = new HashMap<>(service.marks());
-            Optional.ofNullable(next.services.get(name))
-                .ifPresent(it -> left.keySet().removeAll(it.marks().keySet()));
-            removed.addAll(left.values());
-          }
-        });
+    services.forEach((name, service) -> {
+      if (service.udp()) {
+        Map<Endpoint, Integer> left = new HashMap<>(service.marks());
+        Optional.ofNullable(next.services.get(name))
+            .ifPresent(it -> left.keySet().removeAll(it.marks().keySet()));
+        removed.addAll(left.values());
+      }
+    });
     return removed;
   }
 

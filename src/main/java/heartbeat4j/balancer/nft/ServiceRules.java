@@ -69,13 +69,12 @@ final class ServiceRules {
     service
         .service()
         .persistentSeconds()
-        .ifPresent(
-            seconds ->
-                maps.put(
-                    persistenceMapName(),
-                    "type %s : mark; flags dynamic,timeout; timeout %ds; size %d;"
-                        .formatted(
-                            service.isIpv6() ? "ipv6_addr" : "ipv4_addr", seconds, CLIENTS_MAX)));
+        .ifPresent(seconds ->
+            maps.put(
+                persistenceMapName(),
+                "type %s : mark; flags dynamic,timeout; timeout %ds; size %d;"
+                    .formatted(
+                        service.isIpv6() ? "ipv6_addr" : "ipv4_addr", seconds, CLIENTS_MAX)));
     if (gate) {
       String type =
           service.isIpv6()
@@ -139,12 +138,11 @@ final class ServiceRules {
     List<TrafficDistribution.Member> all = new ArrayList<>(distribution.members());
     distribution
         .fallback()
-        .ifPresent(
-            it -> {
-              ForwardingMethod method =
-                  NftService.isGateFallback(it) ? ForwardingMethod.GATE : ForwardingMethod.MASQ;
-              all.add(new TrafficDistribution.Member(it.endpoint(), method, 1));
-            });
+        .ifPresent(it -> {
+          ForwardingMethod method =
+              NftService.isGateFallback(it) ? ForwardingMethod.GATE : ForwardingMethod.MASQ;
+          all.add(new TrafficDistribution.Member(it.endpoint(), method, 1));
+        });
     return all;
   }
 

@@ -30,11 +30,8 @@ public final class SharedServers {
             .filter(server -> server.forward() == ForwardingMethod.MASQ)
             .map(RealServer::endpoint)
             .distinct()
-            .forEach(
-                server ->
-                    services
-                        .computeIfAbsent(server, _ -> new ArrayList<>(1))
-                        .add(service.virtual()));
+            .forEach(server ->
+                services.computeIfAbsent(server, _ -> new ArrayList<>(1)).add(service.virtual()));
       }
     }
     services.values().removeIf(all -> all.size() == 1);

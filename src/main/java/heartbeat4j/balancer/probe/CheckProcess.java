@@ -113,16 +113,15 @@ final class CheckProcess {
   }
 
   void sendCheck(long id, ServerCheck check) {
-    writer.execute(
-        () -> {
-          try {
-            requests.writeLong(id);
-            CheckProtocol.write(requests, check);
-            requests.flush();
-          } catch (IOException _) {
-            // The process has ended, which the reader reports.
-          }
-        });
+    writer.execute(() -> {
+      try {
+        requests.writeLong(id);
+        CheckProtocol.write(requests, check);
+        requests.flush();
+      } catch (IOException _) {
+        // The process has ended, which the reader reports.
+      }
+    });
   }
 
   /** Whether the process has started up and can run checks. */

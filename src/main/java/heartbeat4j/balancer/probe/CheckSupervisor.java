@@ -83,15 +83,13 @@ public final class CheckSupervisor implements AutoCloseable {
    * @param callback receives one result, on another thread; none while no process can run
    */
   public void submitCheck(ServerCheck check, Consumer<CheckResult> callback) {
-    worker.execute(
-        () -> {
-          if (lastId == CheckProtocol.ALIVE) {
-            worker.scheduleRepeating(tick, () -> List.of(shared, isolated).forEach(Lane::tick));
-          }
-          enqueue(
-              new Job(++lastId, check, callback, outOfMemoryChecks.contains(check) ? ALONE : 0));
-          dispatchWaitingChecks();
-        });
+    worker.execute(() -> {
+      if (lastId == CheckProtocol.ALIVE) {
+        worker.scheduleRepeating(tick, () -> List.of(shared, isolated).forEach(Lane::tick));
+      }
+      enqueue(new Job(++lastId, check, callback, outOfMemoryChecks.contains(check) ? ALONE : 0));
+      dispatchWaitingChecks();
+    });
   }
 
   private void enqueue(Job job) {
@@ -110,12 +108,11 @@ public final class CheckSupervisor implements AutoCloseable {
 
   @Override
   public void close() {
-    worker.execute(
-        () -> {
-          closed = true;
-          shared.stopProcess();
-          isolated.stopProcess();
-        });
+    worker.execute(() -> {
+      closed = true;
+      shared.stopProcess();
+      isolated.stopProcess();
+    });
     worker.shutDown(Duration.ofSeconds(1));
   }
 
@@ -202,32 +199,30 @@ public final class CheckSupervisor implements AutoCloseable {
 
     @Override
     public void onResult(long id, CheckResult result) {
-      worker.execute(
-          () -> {
-            problem = Optional.empty();
-            Job job = running.remove(id);
-            if (job != null) {
-              outOfMemoryChecks.remove(job.check());
-              job.callback().accept(result);
-            }
-            dispatchWaitingChecks();
-          });
+      worker.execute(() -> {
+        problem = Optional.empty();
+        Job job = running.remove(id);
+        if (job != null) {
+          outOfMemoryChecks.remove(job.check());
+          job.callback().accept(result);
+        }
+        dispatchWaitingChecks();
+      });
     }
 
     @Override
     public void onExit(String reason, boolean outOfMemory) {
-      worker.execute(
-          () -> {
-            boolean wasReady = process.orElseThrow().isReady();
-            process = Optional.empty();
-            running.values().forEach(job -> retryOrFail(job, wasReady, outOfMemory));
-            running.clear();
-            if (!stopping) {
-              recordProcessFailure(reason);
-            }
-            stopping = false;
-            CheckSupervisor.this.dispatchWaitingChecks();
-          });
+      worker.execute(() -> {
+        boolean wasReady = process.orElseThrow().isReady();
+        process = Optional.empty();
+        running.values().forEach(job -> retryOrFail(job, wasReady, outOfMemory));
+        running.clear();
+        if (!stopping) {
+          recordProcessFailure(reason);
+        }
+        stopping = false;
+        CheckSupervisor.this.dispatchWaitingChecks();
+      });
     }
 
     private void retryOrFail(Job job, boolean wasReady, boolean outOfMemory) {

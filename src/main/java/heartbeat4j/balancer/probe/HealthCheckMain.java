@@ -125,11 +125,10 @@ public final class HealthCheckMain {
   }
 
   private void sendResult(long id, CheckResult result) {
-    sendOrHalt(
-        () -> {
-          out.writeLong(id);
-          CheckProtocol.write(out, result);
-        });
+    sendOrHalt(() -> {
+      out.writeLong(id);
+      CheckProtocol.write(out, result);
+    });
   }
 
   private void sendOrHalt(Message message) {

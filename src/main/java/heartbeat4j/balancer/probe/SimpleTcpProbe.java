@@ -117,14 +117,13 @@ final class SimpleTcpProbe {
   private ProbeOutcome checkUdpAndTcp(DatagramSocket socket)
       throws IOException, InterruptedException, ExecutionException {
     FutureTask<ProbeOutcome> tcp =
-        new FutureTask<>(
-            () -> {
-              ProbeOutcome outcome = new SimpleTcpProbe(check, sockets).checkTcp();
-              if (outcome.healthy()) {
-                socket.close();
-              }
-              return outcome;
-            });
+        new FutureTask<>(() -> {
+          ProbeOutcome outcome = new SimpleTcpProbe(check, sockets).checkTcp();
+          if (outcome.healthy()) {
+            socket.close();
+          }
+          return outcome;
+        });
     Threads.start("simpletcp", tcp);
     try {
       socket.setSoTimeout(0);

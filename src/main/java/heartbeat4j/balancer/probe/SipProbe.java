@@ -82,18 +82,18 @@ final class SipProbe {
     String sipUri = "sip:" + check.credentials().login().replaceFirst("^sip:", "");
     String id = UUID.randomUUID().toString().replace("-", "");
     return """
-        OPTIONS %s SIP/2.0
-        Via: SIP/2.0/%s %s;branch=z9hG4bK%s;rport
-        Max-Forwards: 70
-        From: <%s>;tag=%s
-        To: <%s>
-        Call-ID: %s
-        CSeq: 1 OPTIONS
-        Contact: <sip:%s>
-        Accept: application/sdp
-        Content-Length: 0
+    OPTIONS %s SIP/2.0
+    Via: SIP/2.0/%s %s;branch=z9hG4bK%s;rport
+    Max-Forwards: 70
+    From: <%s>;tag=%s
+    To: <%s>
+    Call-ID: %s
+    CSeq: 1 OPTIONS
+    Contact: <sip:%s>
+    Accept: application/sdp
+    Content-Length: 0
 
-        """
+    """
         .formatted(
             sipUri,
             check.udp() ? "UDP" : "TCP",

@@ -46,15 +46,14 @@ public final class SerialWorker {
   /** Queues a task with a result. An exception fails the future and also goes to the handler. */
   public <T> CompletableFuture<T> submit(Supplier<T> work) {
     CompletableFuture<T> result = new CompletableFuture<>();
-    execute(
-        () -> {
-          try {
-            result.complete(work.get());
-          } catch (RuntimeException | Error e) {
-            result.completeExceptionally(e);
-            throw e;
-          }
-        });
+    execute(() -> {
+      try {
+        result.complete(work.get());
+      } catch (RuntimeException | Error e) {
+        result.completeExceptionally(e);
+        throw e;
+      }
+    });
     return result;
   }
 

@@ -112,10 +112,9 @@ public final class Explanation {
     List<String> lines = new ArrayList<>();
     lines.add("metrics: http://%s serves /metrics and /health".formatted(address));
     PublicNames.ofGroups(configuration.groups())
-        .forEach(
-            (group, name) ->
-                lines.add(
-                    "metrics: /owner/%s is group %s".formatted(name, ConfigText.printable(group))));
+        .forEach((group, name) ->
+            lines.add(
+                "metrics: /owner/%s is group %s".formatted(name, ConfigText.printable(group))));
     return lines;
   }
 
@@ -260,10 +259,9 @@ public final class Explanation {
     return configuration
         .fencing()
         .method()
-        .map(
-            method ->
-                "a dead node is fenced with %s before its groups are taken over%s"
-                    .formatted(ConfigText.printable(method.name()), describeFenceDelay()))
+        .map(method ->
+            "a dead node is fenced with %s before its groups are taken over%s"
+                .formatted(ConfigText.printable(method.name()), describeFenceDelay()))
         .orElse("no fence device: a dead node's groups are taken over without fencing");
   }
 
@@ -344,13 +342,12 @@ public final class Explanation {
   private List<String> describeTimeouts() {
     ScriptLimits limits = agents.raise(configuration);
     return resourcesWithTimeouts(limits).stream()
-        .map(
-            resource ->
-                "timeouts of %s: start %s, stop %s"
-                    .formatted(
-                        ConfigText.printable(resource.text()),
-                        ValueParser.formatDuration(limits.timeoutFor(resource, Verb.START)),
-                        ValueParser.formatDuration(limits.timeoutFor(resource, Verb.STOP))))
+        .map(resource ->
+            "timeouts of %s: start %s, stop %s"
+                .formatted(
+                    ConfigText.printable(resource.text()),
+                    ValueParser.formatDuration(limits.timeoutFor(resource, Verb.START)),
+                    ValueParser.formatDuration(limits.timeoutFor(resource, Verb.STOP))))
         .toList();
   }
 
@@ -359,14 +356,13 @@ public final class Explanation {
         .flatMap(group -> group.resources().stream())
         .distinct()
         .filter(resource -> agents.advertised(resource, Verb.STOP).isPresent())
-        .map(
-            resource ->
-                "the agent of %s needs: start %s, stop %s, monitor %s"
-                    .formatted(
-                        ConfigText.printable(resource.text()),
-                        formatAdvertised(resource, Verb.START),
-                        formatAdvertised(resource, Verb.STOP),
-                        formatAdvertised(resource, Verb.STATUS)))
+        .map(resource ->
+            "the agent of %s needs: start %s, stop %s, monitor %s"
+                .formatted(
+                    ConfigText.printable(resource.text()),
+                    formatAdvertised(resource, Verb.START),
+                    formatAdvertised(resource, Verb.STOP),
+                    formatAdvertised(resource, Verb.STATUS)))
         .toList();
   }
 

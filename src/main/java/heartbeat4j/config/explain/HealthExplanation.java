@@ -34,11 +34,9 @@ public final class HealthExplanation {
     List<String> lines = new ArrayList<>();
     health
         .monitors()
-        .forEach(
-            monitor ->
-                lines.add(
-                    describeMonitor(
-                        monitor, health, longestTimeout(monitor, configuration, agents))));
+        .forEach(monitor ->
+            lines.add(
+                describeMonitor(monitor, health, longestTimeout(monitor, configuration, agents))));
     if (health.monitors().isEmpty() && !configuration.groups().isEmpty()) {
       lines.add(
           "no monitor: a service that crashes stays down; add \"monitor %s\""
@@ -102,10 +100,9 @@ public final class HealthExplanation {
     return configuration.groups().stream()
         .filter(group -> group.name().equals(monitor.group()))
         .flatMap(group -> group.resources().stream())
-        .filter(
-            resource ->
-                Monitor.ruleFor(monitor.group(), resource, health.monitors())
-                    .equals(Optional.of(monitor)))
+        .filter(resource ->
+            Monitor.ruleFor(monitor.group(), resource, health.monitors())
+                .equals(Optional.of(monitor)))
         .map(resource -> agents.monitorLimit(health, monitor, resource))
         .reduce(monitor.timeout(), Durations::longer);
   }
@@ -213,14 +210,13 @@ public final class HealthExplanation {
     String when =
         notify
             .role()
-            .map(
-                role ->
-                    switch (role) {
-                      case MASTER -> "when %s has started here";
-                      case BACKUP -> "when %s does not run here but could";
-                      case FAULT -> "when this node is unhealthy for %s";
-                      case STOP -> "when heartbeat stops, for %s";
-                    })
+            .map(role ->
+                switch (role) {
+                  case MASTER -> "when %s has started here";
+                  case BACKUP -> "when %s does not run here but could";
+                  case FAULT -> "when this node is unhealthy for %s";
+                  case STOP -> "when heartbeat stops, for %s";
+                })
             .orElse("when this node's role changes for %s");
     return "%s, user %s runs %s"
         .formatted(

@@ -164,10 +164,8 @@ final class CommandValidator {
     return arguments.stream()
         .map(argument -> ConfigText.firstWord(ConfigText.withoutLeadingWhitespace(argument)))
         .filter(token -> token.startsWith("/"))
-        .filter(
-            token ->
-                host.fileKind(token) == FileKind.EXECUTABLE
-                    || host.fileKind(token) == FileKind.PLAIN)
+        .filter(token ->
+            host.fileKind(token) == FileKind.EXECUTABLE || host.fileKind(token) == FileKind.PLAIN)
         .findFirst();
   }
 

@@ -96,15 +96,14 @@ final class FenceAgentParser {
   }
 
   private void addAndCheckAgentCall(Place place, NodeName node, AgentCall call) {
-    calls.forEach(
-        (other, otherCall) -> {
-          if (otherCall.equals(call)) {
-            place.error(
-                "fence_agent: %s has the same options as %s, so the wrong node"
-                    + " would be fenced; give each its own ip= or plug=",
-                node, other);
-          }
-        });
+    calls.forEach((other, otherCall) -> {
+      if (otherCall.equals(call)) {
+        place.error(
+            "fence_agent: %s has the same options as %s, so the wrong node"
+                + " would be fenced; give each its own ip= or plug=",
+            node, other);
+      }
+    });
     calls.put(node, call);
     Optional<AgentInterface> metadata =
         draft.hostFacts.queryAgentMetadata(call.agent(), List.of("-o", "metadata"));
@@ -186,12 +185,11 @@ final class FenceAgentParser {
     if (places.isEmpty()) {
       return;
     }
-    places.forEach(
-        (node, place) -> {
-          if (!draft.nodes.contains(node)) {
-            place.error("fence_agent: %s is not a node of ha.cf", node);
-          }
-        });
+    places.forEach((node, place) -> {
+      if (!draft.nodes.contains(node)) {
+        place.error("fence_agent: %s is not a node of ha.cf", node);
+      }
+    });
     calls.forEach((node, call) -> warnIfDelayExhaustsTimeout(places.get(node), call));
     powerTimeouts.forEach((node, wait) -> warnIfWaitExceedsTimeout(places.get(node), wait));
     List<NodeName> missing = new ArrayList<>(draft.nodes);

@@ -61,11 +61,8 @@ public final class HealthTargets {
         Target resourceTarget = new Target(group, Optional.of(resource));
         Stream.of(resource.text(), resource.script(), Resource.shortenDatabases(resource.text()))
             .distinct()
-            .forEach(
-                reference ->
-                    byResource
-                        .computeIfAbsent(reference, _ -> new ArrayList<>())
-                        .add(resourceTarget));
+            .forEach(reference ->
+                byResource.computeIfAbsent(reference, _ -> new ArrayList<>()).add(resourceTarget));
       }
     }
   }
@@ -178,10 +175,8 @@ public final class HealthTargets {
       if (line.groups().isEmpty()) {
         names.add(Optional.empty());
       }
-      names.forEach(
-          name ->
-              notifies.add(
-                  new Notify(line.role(), name, line.command(), line.user(), line.timeout())));
+      names.forEach(name ->
+          notifies.add(new Notify(line.role(), name, line.command(), line.user(), line.timeout())));
     }
     return notifies;
   }

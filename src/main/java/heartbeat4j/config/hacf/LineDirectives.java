@@ -132,11 +132,10 @@ final class LineDirectives {
         kind.equals("uid") ? draft.hostFacts::userExists : draft.hostFacts::groupExists;
     Optional<String> unknown =
         names.stream().filter(n -> !n.matches("[0-9]+") && !exists.test(n)).findFirst();
-    unknown.ifPresent(
-        name ->
-            place.error(
-                "apiauth: there is no %s %s on this host",
-                kind.equals("uid") ? "user" : "group", ConfigText.quoted(name)));
+    unknown.ifPresent(name ->
+        place.error(
+            "apiauth: there is no %s %s on this host",
+            kind.equals("uid") ? "user" : "group", ConfigText.quoted(name)));
     if (names.isEmpty()) {
       place.warn("apiauth: %s= without a name allows nobody", kind);
     }

@@ -86,12 +86,11 @@ public final class MetricsDirectiveParser {
     groups.stream()
         .filter(it -> !names.get(it.name().text()).equals(PublicNames.preferredName(it)))
         .findFirst()
-        .ifPresent(
-            group ->
-                place.note(
-                    "metrics: several groups would be named %s, so they are"
-                        + " numbered in haresources order; before you"
-                        + " remove or reorder them, check what uses %s",
-                    PublicNames.preferredName(group), "/owner/" + names.get(group.name().text())));
+        .ifPresent(group ->
+            place.note(
+                "metrics: several groups would be named %s, so they are"
+                    + " numbered in haresources order; before you"
+                    + " remove or reorder them, check what uses %s",
+                PublicNames.preferredName(group), "/owner/" + names.get(group.name().text())));
   }
 }

@@ -169,9 +169,8 @@ public final class ReplicationParser {
         links.stream()
             .filter(link -> interfaceOf(link).equals(interfaceName))
             .limit(1)
-            .anyMatch(
-                link ->
-                    link instanceof MediumConfig.Ucast6 || link instanceof MediumConfig.Mcast6));
+            .anyMatch(link ->
+                link instanceof MediumConfig.Ucast6 || link instanceof MediumConfig.Mcast6));
   }
 
   private static String interfaceOf(MediumConfig medium) {
@@ -185,12 +184,11 @@ public final class ReplicationParser {
       CheckName name = it.database().checkName();
       draft.health.tracked.stream()
           .filter(line -> line.name().equals(name))
-          .forEach(
-              line ->
-                  line.place()
-                      .error(
-                          "%s is the check of a replicated database; choose another name",
-                          ConfigText.quoted(name.text())));
+          .forEach(line ->
+              line.place()
+                  .error(
+                      "%s is the check of a replicated database; choose another name",
+                      ConfigText.quoted(name.text())));
       if (draft.mayRunHere(it.group())) {
         Check check =
             new Check(

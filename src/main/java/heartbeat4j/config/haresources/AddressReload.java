@@ -37,10 +37,9 @@ public final class AddressReload {
     return added.stream()
         .filter(fault -> wouldFailHere(fault.resource(), next, known))
         .findFirst()
-        .flatMap(
-            fault ->
-                firstRemovedUsableAddress(running, next, host)
-                    .map(old -> replacementError(old, fault.warning())));
+        .flatMap(fault ->
+            firstRemovedUsableAddress(running, next, host)
+                .map(old -> replacementError(old, fault.warning())));
   }
 
   private static Set<ResourceKey> resourceKeys(Policy policy) {

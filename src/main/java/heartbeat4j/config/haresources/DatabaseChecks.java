@@ -142,15 +142,14 @@ final class DatabaseChecks {
   /** Stopping the service "postgresql" stops all clusters of the host, including the replicas. */
   void checkOtherServices() {
     for (DatabaseResource database : databases.keySet()) {
-      services.forEach(
-          (script, place) -> {
-            String service = script.replaceFirst("\\.service$", "");
-            if (service.equals(DatabaseResource.POSTGRESQL) || service.equals(unitOf(database))) {
-              place.error(
-                  "%s would start and stop the server of %s; remove it from haresources",
-                  ConfigText.quoted(script), database.name());
-            }
-          });
+      services.forEach((script, place) -> {
+        String service = script.replaceFirst("\\.service$", "");
+        if (service.equals(DatabaseResource.POSTGRESQL) || service.equals(unitOf(database))) {
+          place.error(
+              "%s would start and stop the server of %s; remove it from haresources",
+              ConfigText.quoted(script), database.name());
+        }
+      });
     }
   }
 }

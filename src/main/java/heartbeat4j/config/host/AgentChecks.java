@@ -82,10 +82,9 @@ public final class AgentChecks {
                       .formatted(quotedResource, PROVIDERS, PACKAGE)));
     }
     return file.filter(path -> host.fileKind(path) == FileKind.MISSING)
-        .map(
-            path ->
-                "%s: create %s with lines NAME=value"
-                    .formatted(quotedResource, ConfigText.printable(path)));
+        .map(path ->
+            "%s: create %s with lines NAME=value"
+                .formatted(quotedResource, ConfigText.printable(path)));
   }
 
   private Optional<String> describeIfNotExecutable(Resource resource, List<String> candidates) {
@@ -93,10 +92,9 @@ public final class AgentChecks {
         .filter(agent -> host.fileKind(agent) == FileKind.PLAIN)
         .findFirst()
         .map(ConfigText::printable)
-        .map(
-            agent ->
-                "%s: the agent %s is not executable; run: chmod +x %s"
-                    .formatted(ConfigText.quoted(resource.text()), agent, agent));
+        .map(agent ->
+            "%s: the agent %s is not executable; run: chmod +x %s"
+                .formatted(ConfigText.quoted(resource.text()), agent, agent));
   }
 
   /** Empty for any other form than {@code OCF::[provider::]type::instance}. */
@@ -114,9 +112,8 @@ public final class AgentChecks {
   public void checkParameters(Place place, Resource resource) {
     String file = parameterFile(resource).orElseThrow();
     findAgent(OcfAgent.of(resource).orElseThrow())
-        .ifPresent(
-            agent ->
-                host.readText(file).ifPresent(text -> checkParameters(place, agent, file, text)));
+        .ifPresent(agent ->
+            host.readText(file).ifPresent(text -> checkParameters(place, agent, file, text)));
   }
 
   /** Warns if the resource is a portblock that does not work with the installed iptables. */
@@ -144,11 +141,10 @@ public final class AgentChecks {
   /** Absent if the agent is not installed, and an empty map if it has no valid metadata. */
   public Optional<Map<String, Duration>> queryTimeouts(OcfAgent agent) {
     return findAgent(agent)
-        .map(
-            path ->
-                host.queryAgentMetadata(path, List.of("meta-data"))
-                    .map(AgentInterface::timeouts)
-                    .orElse(Map.of()));
+        .map(path ->
+            host.queryAgentMetadata(path, List.of("meta-data"))
+                .map(AgentInterface::timeouts)
+                .orElse(Map.of()));
   }
 
   private Optional<String> findAgent(OcfAgent name) {

@@ -78,10 +78,9 @@ public final class Prerequisites {
     paths.add("/etc/init.d/" + resource.script());
     agents.parameterFile(resource).ifPresent(paths::add);
     return paths.stream()
-        .anyMatch(
-            path ->
-                host.directoryEntry(path).filter(HostFacts.Entry::isLink).isPresent()
-                    && host.fileKind(path) == HostFacts.FileKind.MISSING);
+        .anyMatch(path ->
+            host.directoryEntry(path).filter(HostFacts.Entry::isLink).isPresent()
+                && host.fileKind(path) == HostFacts.FileKind.MISSING);
   }
 
   public Optional<String> scriptPath(Resource resource) {

@@ -44,12 +44,11 @@ public record AddressRules(
   public String toString() {
     String probeText =
         probe
-            .map(
-                time ->
-                    "probed for conflicts for %s; one that a non-cluster host uses is %s"
-                        .formatted(
-                            ConfigText.formatDuration(time.toMillis()),
-                            conflict == Conflict.TAKE ? "taken anyway" : "not taken"))
+            .map(time ->
+                "probed for conflicts for %s; one that a non-cluster host uses is %s"
+                    .formatted(
+                        ConfigText.formatDuration(time.toMillis()),
+                        conflict == Conflict.TAKE ? "taken anyway" : "not taken"))
             .orElse("added without a conflict probe");
     String announceText =
         announceRefresh

@@ -101,13 +101,11 @@ public record HealthConfig(
   /** The checks that keep their name but test something else than before, whatever the times. */
   public List<CheckName> checksReplacedSince(HealthConfig before) {
     return watches.stream()
-        .filter(
-            watch ->
-                before.watches.stream()
-                    .anyMatch(
-                        old ->
-                            old.check().name().equals(watch.check().name())
-                                && !old.probe().testsSameAs(watch.probe())))
+        .filter(watch ->
+            before.watches.stream()
+                .anyMatch(old ->
+                    old.check().name().equals(watch.check().name())
+                        && !old.probe().testsSameAs(watch.probe())))
         .map(it -> it.check().name())
         .toList();
   }

@@ -11,12 +11,12 @@ import java.util.regex.Pattern;
 public final class PublicWords {
   private static final String COMMON =
       """
-            active admin all backup check cluster curl directive down echo error exit failed false
-            fault grep group heartbeat info is-active lan lanplus localhost master md5 monitor node
-            none null off password ping primary reboot reload restart root running secondary sha1
-            sha256 sha512 standby start started status stop stopped test true unknown yes
-            heartbeat4j keepalived 3306 5432 6379 8080
-            """;
+      active admin all backup check cluster curl directive down echo error exit failed false
+      fault grep group heartbeat info is-active lan lanplus localhost master md5 monitor node
+      none null off password ping primary reboot reload restart root running secondary sha1
+      sha256 sha512 standby start started status stop stopped test true unknown yes
+      heartbeat4j keepalived 3306 5432 6379 8080
+      """;
 
   private static final String IPV4 = "\\d{1,3}(?:\\.\\d{1,3}){3}";
   private static final String IPV6 = "(?:\\p{XDigit}{0,4}:){2,7}\\p{XDigit}{0,4}";

@@ -79,10 +79,9 @@ public final class Typography {
   private static Optional<String> describeLookalike(String line) {
     return find(LOOKALIKE, line)
         .map(Character::toString)
-        .map(
-            it ->
-                "\"%s\" is a %s character; replace it with its ASCII form"
-                    .formatted(it, isFullWidth(it) ? "full-width" : "typographic"));
+        .map(it ->
+            "\"%s\" is a %s character; replace it with its ASCII form"
+                .formatted(it, isFullWidth(it) ? "full-width" : "typographic"));
   }
 
   private static boolean isFullWidth(String character) {

@@ -93,11 +93,10 @@ public final class DirectorFiles {
           .filter(group -> policy.allowedOwners(group).contains(policy.self()))
           .flatMap(group -> group.resources().stream())
           .filter(DirectorFiles::isLoadBalancer)
-          .forEach(
-              resource ->
-                  used.put(
-                      locate(directory, resource, staged),
-                      !installed || resource.script().equals("director")));
+          .forEach(resource ->
+              used.put(
+                  locate(directory, resource, staged),
+                  !installed || resource.script().equals("director")));
     }
     Optional<Configuration> cluster =
         checked instanceof ConfigResult.Accepted accepted

@@ -185,11 +185,10 @@ public final class NamedFiles {
         .matcher(readText(file))
         .results()
         .map(it -> it.group(1))
-        .flatMap(
-            line ->
-                Stream.concat(
-                    Stream.of(line.split("[\\s\"'=;|&]+")),
-                    QUOTED_PATH.matcher(line).results().map(MatchResult::group)))
+        .flatMap(line ->
+            Stream.concat(
+                Stream.of(line.split("[\\s\"'=;|&]+")),
+                QUOTED_PATH.matcher(line).results().map(MatchResult::group)))
         .filter(it -> it.startsWith("/") && it.indexOf('\0') < 0)
         .map(ByteText::toPath);
   }

@@ -47,11 +47,10 @@ public final class EventLoop<E extends EventLoop.Driven> {
       return false;
     }
     boolean queued =
-        queue.offer(
-            engine -> {
-              packetQuota.release(sender, length);
-              arrival.accept(engine);
-            });
+        queue.offer(engine -> {
+          packetQuota.release(sender, length);
+          arrival.accept(engine);
+        });
     if (!queued) {
       packetQuota.release(sender, length);
     }

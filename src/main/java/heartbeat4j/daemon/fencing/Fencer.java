@@ -156,11 +156,10 @@ public final class Fencer implements AutoCloseable {
     }
     context
         .eventLoop()
-        .postWithoutBlocking(
-            engine -> {
-              recordAttempt(action, result);
-              engine.onFenceFinished(context.now(), action.attempt(), result);
-            });
+        .postWithoutBlocking(engine -> {
+          recordAttempt(action, result);
+          engine.onFenceFinished(context.now(), action.attempt(), result);
+        });
   }
 
   private void recordAttempt(Action.Fence action, FenceResult result) {
@@ -255,14 +254,13 @@ public final class Fencer implements AutoCloseable {
         result ->
             context
                 .eventLoop()
-                .postWithoutBlocking(
-                    engine -> {
-                      if (!closed && configuredMethod().equals(Optional.of(method))) {
-                        recordTest(method, node, sequence, source, result);
-                        recordReportedPowerState(node, result, engine.peers());
-                      }
-                      whenDone.accept(result);
-                    });
+                .postWithoutBlocking(engine -> {
+                  if (!closed && configuredMethod().equals(Optional.of(method))) {
+                    recordTest(method, node, sequence, source, result);
+                    recordReportedPowerState(node, result, engine.peers());
+                  }
+                  whenDone.accept(result);
+                });
     switch (method) {
       case FenceMethod.Stonith stonith ->
           command.testDevice(

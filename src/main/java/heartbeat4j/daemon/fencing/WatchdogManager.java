@@ -135,17 +135,15 @@ public final class WatchdogManager {
       busySince = context.now();
     }
     String path = device;
-    thread.execute(
-        () -> {
-          Result result = feedDevice(path, feed);
-          context
-              .eventLoop()
-              .post(
-                  engine -> {
-                    onFeedEnded();
-                    whenDone.accept(engine, result);
-                  });
-        });
+    thread.execute(() -> {
+      Result result = feedDevice(path, feed);
+      context
+          .eventLoop()
+          .post(engine -> {
+            onFeedEnded();
+            whenDone.accept(engine, result);
+          });
+    });
   }
 
   /** Every feed needs a result, or no other would follow. */

@@ -97,15 +97,14 @@ final class AddressInterfaces {
       }
     }
     List<HealthConfig.Watch> watches = new ArrayList<>();
-    needed.forEach(
-        (name, groupNames) -> {
-          List<GroupName> affectedGroups =
-              groupNames.size() == groups.size() ? List.of() : List.copyOf(groupNames);
-          watches.add(
-              new HealthConfig.Watch(
-                  new Probe.Interface(name),
-                  new Check(new CheckName(name), 1, 1, OptionalInt.empty(), affectedGroups)));
-        });
+    needed.forEach((name, groupNames) -> {
+      List<GroupName> affectedGroups =
+          groupNames.size() == groups.size() ? List.of() : List.copyOf(groupNames);
+      watches.add(
+          new HealthConfig.Watch(
+              new Probe.Interface(name),
+              new Check(new CheckName(name), 1, 1, OptionalInt.empty(), affectedGroups)));
+    });
     return watches;
   }
 

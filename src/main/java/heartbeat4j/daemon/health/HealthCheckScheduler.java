@@ -67,15 +67,14 @@ public final class HealthCheckScheduler {
         loops.remove(probe).stop();
       }
     }
-    wanted.forEach(
-        (probe, names) -> {
-          HealthCheckLoop loop = loops.get(probe);
-          if (loop == null) {
-            loops.put(probe, startLoop(probe, names));
-          } else {
-            loop.setCheckNames(names);
-          }
-        });
+    wanted.forEach((probe, names) -> {
+      HealthCheckLoop loop = loops.get(probe);
+      if (loop == null) {
+        loops.put(probe, startLoop(probe, names));
+      } else {
+        loop.setCheckNames(names);
+      }
+    });
   }
 
   private HealthCheckLoop startLoop(Probe probe, List<CheckName> names) {
@@ -123,13 +122,12 @@ public final class HealthCheckScheduler {
   public List<StatusDocument.Helper> statusRows() {
     return loops.values().stream()
         .flatMap(loop -> loop.unknownResults().entrySet().stream())
-        .map(
-            it ->
-                StatusDocument.Helper.failed(
-                    Code.CHECK_INCONCLUSIVE,
-                    "check " + it.getKey(),
-                    HelperStatus.INCONCLUSIVE,
-                    "it cannot run: " + it.getValue()))
+        .map(it ->
+            StatusDocument.Helper.failed(
+                Code.CHECK_INCONCLUSIVE,
+                "check " + it.getKey(),
+                HelperStatus.INCONCLUSIVE,
+                "it cannot run: " + it.getValue()))
         .toList();
   }
 

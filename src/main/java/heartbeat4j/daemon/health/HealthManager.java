@@ -178,11 +178,10 @@ public final class HealthManager implements AutoCloseable {
       Map<AddressResource, Integer> found = AddressInterfaceLookup.find(addresses);
       context
           .eventLoop()
-          .post(
-              _ -> {
-                addressInterfaces.recordLookup(addresses, found);
-                scheduleImplicitCheckUpdate();
-              });
+          .post(_ -> {
+            addressInterfaces.recordLookup(addresses, found);
+            scheduleImplicitCheckUpdate();
+          });
     } catch (IOException e) {
       context.log(
           Notice.Level.WARN, "cannot look up the interfaces of virtual IPs to monitor them: " + e);

@@ -55,11 +55,10 @@ final class NotifyRunner implements AutoCloseable {
     /** A line whose timeout or groups were edited is still the same command. */
     boolean includesCommand(Notify notify) {
       return notified.stream()
-          .anyMatch(
-              it ->
-                  it.role().equals(notify.role())
-                      && it.command().equals(notify.command())
-                      && it.user().equals(notify.user()));
+          .anyMatch(it ->
+              it.role().equals(notify.role())
+                  && it.command().equals(notify.command())
+                  && it.user().equals(notify.user()));
     }
   }
 
@@ -213,10 +212,8 @@ final class NotifyRunner implements AutoCloseable {
   /** The last command run for that group, unless a reload has removed that command. */
   Optional<NotifyStatus> lastStatus(GroupName group) {
     return Optional.ofNullable(lastRuns.get(group))
-        .filter(
-            lastRun ->
-                config.get().notifies().stream()
-                    .anyMatch(it -> it.command().equals(lastRun.command())))
+        .filter(lastRun ->
+            config.get().notifies().stream().anyMatch(it -> it.command().equals(lastRun.command())))
         .map(lastRun -> toNotifyStatus(group, lastRun));
   }
 

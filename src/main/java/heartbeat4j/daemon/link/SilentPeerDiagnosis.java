@@ -76,12 +76,9 @@ public final class SilentPeerDiagnosis implements AutoCloseable {
     byte[] last = lastPacket;
     List<Medium> media = ConfigMapper.udpMedia(context.configuration());
     List<NodeName> others = context.configuration().peers();
-    executor.execute(
-        () ->
-            silent.forEach(
-                (node, sources) ->
-                    probeAddresses(
-                        node, candidateAddresses(node, sources, others, media), media, last)));
+    executor.execute(() ->
+        silent.forEach((node, sources) ->
+            probeAddresses(node, candidateAddresses(node, sources, others, media), media, last)));
   }
 
   /** Reports a packet whose signature matches no key of authkeys. */

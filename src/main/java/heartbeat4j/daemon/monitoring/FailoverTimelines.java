@@ -120,12 +120,11 @@ final class FailoverTimelines {
             : Formats.secondsWithMillis(failover.durationMillis()));
     failover
         .partDurations()
-        .forEach(
-            (part, millis) ->
-                html.add(
-                    " &middot; <span class=time>{} {}</span>",
-                    part.code(),
-                    Formats.secondsWithMillis(millis)));
+        .forEach((part, millis) ->
+            html.add(
+                " &middot; <span class=time>{} {}</span>",
+                part.code(),
+                Formats.secondsWithMillis(millis)));
     html.add("</p>");
   }
 

@@ -94,11 +94,10 @@ final class Metrics {
     List<StatusProblem> found =
         status.problems().list().stream().filter(it -> it.code() == code).toList();
     return Stream.of(StatusProblem.Severity.values())
-        .map(
-            severity -> {
-              long count = found.stream().filter(it -> it.severity() == severity).count();
-              return Sample.of((double) count, "code", code.id(), "severity", severity.id());
-            });
+        .map(severity -> {
+          long count = found.stream().filter(it -> it.severity() == severity).count();
+          return Sample.of((double) count, "code", code.id(), "severity", severity.id());
+        });
   }
 
   private void writeNodes(List<Node> nodes) throws IOException {
@@ -158,10 +157,9 @@ final class Metrics {
         "group_info",
         "The label that group_name gives to the group.",
         groups.stream()
-            .flatMap(
-                group ->
-                    group.label().stream()
-                        .map(it -> Sample.of(1, "group", group.name(), "label", it))));
+            .flatMap(group ->
+                group.label().stream()
+                    .map(it -> Sample.of(1, "group", group.name(), "label", it))));
     out.writeGauge(
         "group_state",
         "1 for the state of the group on this node.",
@@ -183,10 +181,8 @@ final class Metrics {
 
   private static Stream<Sample> ownerSamples(ResourceGroup group, List<String> members) {
     return members.stream()
-        .map(
-            it ->
-                Sample.of(
-                    group.cluster().owners().contains(it), "group", group.name(), "node", it));
+        .map(it ->
+            Sample.of(group.cluster().owners().contains(it), "group", group.name(), "node", it));
   }
 
   private void writeDatabases(List<DatabaseStatus> databases) throws IOException {
@@ -221,14 +217,13 @@ final class Metrics {
   private static Stream<Sample> lagSamples(DatabaseStatus database) {
     return database.members().stream()
         .filter(it -> it.behindBytes().isPresent())
-        .map(
-            it ->
-                Sample.of(
-                    (double) it.behindBytes().getAsLong(),
-                    "database",
-                    database.name(),
-                    "node",
-                    it.node()));
+        .map(it ->
+            Sample.of(
+                (double) it.behindBytes().getAsLong(),
+                "database",
+                database.name(),
+                "node",
+                it.node()));
   }
 
   private void writePackets(PublicStatus status) throws IOException {
@@ -251,9 +246,8 @@ final class Metrics {
 
   private static Stream<Sample> linkCounterSamples(PublicStatus status, String counter) {
     return status.links().stream()
-        .map(
-            it ->
-                Sample.of(it.values().getOrDefault(counter, 0L).doubleValue(), "link", it.link()));
+        .map(it ->
+            Sample.of(it.values().getOrDefault(counter, 0L).doubleValue(), "link", it.link()));
   }
 
   private static Sample refusedPacketsSample(PublicStatus status, String reason) {
@@ -285,9 +279,8 @@ final class Metrics {
   private static Stream<Sample> realServerSamples(
       VirtualService service, ToDoubleFunction<RealServer> value) {
     return service.servers().stream()
-        .map(
-            it ->
-                Sample.of(
-                    value.applyAsDouble(it), "server", it.address(), "virtual", service.address()));
+        .map(it ->
+            Sample.of(
+                value.applyAsDouble(it), "server", it.address(), "virtual", service.address()));
   }
 }

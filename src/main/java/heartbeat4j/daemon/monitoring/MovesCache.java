@@ -68,9 +68,8 @@ final class MovesCache {
     boolean groupChanged =
         status.groups().values().stream()
             .flatMapToLong(it -> it.ageMillis().stream())
-            .anyMatch(
-                age ->
-                    now.minus(Duration.ofMillis(age)).plus(INTERVAL_MIN).hasReached(requestedAt));
+            .anyMatch(age ->
+                now.minus(Duration.ofMillis(age)).plus(INTERVAL_MIN).hasReached(requestedAt));
     boolean changed = groupChanged || !activeNodes(status).equals(activeAtRequest);
     return now.hasReached(requestedAt.plus(changed ? INTERVAL_MIN : INTERVAL_AT_REST));
   }

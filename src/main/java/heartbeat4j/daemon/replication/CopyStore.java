@@ -52,14 +52,13 @@ final class CopyStore {
 
   /** Waits for the retirement of the previous runner's copy, which would rename this one. */
   void load(CompletableFuture<Void> retirement, Consumer<Loaded> whenDone) {
-    thread.execute(
-        () -> {
-          retirement.join();
-          SecureRandom random = new SecureRandom();
-          StoredCopy copy = readOrReport().orElse(StoredCopy.blank(random.nextLong()));
-          Loaded loaded = new Loaded(copy, random.nextLong(), Files.exists(file.retiredPath()));
-          host.post(() -> whenDone.accept(loaded));
-        });
+    thread.execute(() -> {
+      retirement.join();
+      SecureRandom random = new SecureRandom();
+      StoredCopy copy = readOrReport().orElse(StoredCopy.blank(random.nextLong()));
+      Loaded loaded = new Loaded(copy, random.nextLong(), Files.exists(file.retiredPath()));
+      host.post(() -> whenDone.accept(loaded));
+    });
   }
 
   private Optional<StoredCopy> readOrReport() {
@@ -76,11 +75,10 @@ final class CopyStore {
   }
 
   void store(StoredCopy copy, Consumer<ReplicationEvent> whenDone) {
-    thread.execute(
-        () -> {
-          boolean durable = !unreadable && write(copy);
-          host.post(() -> whenDone.accept(new ReplicationEvent.StoreFinished(durable)));
-        });
+    thread.execute(() -> {
+      boolean durable = !unreadable && write(copy);
+      host.post(() -> whenDone.accept(new ReplicationEvent.StoreFinished(durable)));
+    });
   }
 
   private boolean write(StoredCopy copy) {

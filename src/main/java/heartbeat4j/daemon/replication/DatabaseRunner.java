@@ -266,15 +266,14 @@ final class DatabaseRunner {
   ReplicationView view() {
     return rules
         .map(it -> it.view(host.now()))
-        .orElseGet(
-            () ->
-                new ReplicationView(
-                    settings,
-                    Optional.empty(),
-                    /* confirmed= */ false,
-                    new TreeMap<>(),
-                    new TreeSet<>(),
-                    /* currentReplica= */ false));
+        .orElseGet(() ->
+            new ReplicationView(
+                settings,
+                Optional.empty(),
+                /* confirmed= */ false,
+                new TreeMap<>(),
+                new TreeSet<>(),
+                /* currentReplica= */ false));
   }
 
   /** Whether another runner could take over the file and the server now. */

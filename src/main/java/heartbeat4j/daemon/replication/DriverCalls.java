@@ -50,11 +50,10 @@ final class DriverCalls {
   }
 
   void inspect(ReplicatedDatabase database, Consumer<ReplicationEvent> whenDone) {
-    inspections.execute(
-        () -> {
-          ReplicationEvent result = inspectNow(database);
-          host.post(() -> whenDone.accept(result));
-        });
+    inspections.execute(() -> {
+      ReplicationEvent result = inspectNow(database);
+      host.post(() -> whenDone.accept(result));
+    });
   }
 
   private ReplicationEvent inspectNow(ReplicatedDatabase database) {
@@ -71,12 +70,10 @@ final class DriverCalls {
       ReplicationAction.Run run, ReplicatedDatabase database, Consumer<ReplicationEvent> whenDone) {
     WorkerPool pool =
         run.operation() instanceof DriverOperation.Checkpoint ? checkpoints : operations;
-    pool.execute(
-        () -> {
-          DriverOperation.Outcome outcome = runNow(run.operation(), database);
-          host.post(
-              () -> whenDone.accept(new ReplicationEvent.OperationFinished(run.id(), outcome)));
-        });
+    pool.execute(() -> {
+      DriverOperation.Outcome outcome = runNow(run.operation(), database);
+      host.post(() -> whenDone.accept(new ReplicationEvent.OperationFinished(run.id(), outcome)));
+    });
   }
 
   private DriverOperation.Outcome runNow(DriverOperation operation, ReplicatedDatabase database) {

@@ -97,17 +97,16 @@ final class AgentTimeoutQueries {
 
   private void runQuery(OcfAgent agent, Queries queries) {
     Optional<Map<String, Duration>> timeouts = query.apply(agent);
-    eventLoop.execute(
-        () -> {
-          queries.running = false;
-          queries.answered |= !timeouts.orElse(Map.of()).isEmpty();
-          timeouts.ifPresent(it -> answers.accept(agent, it));
-          if (timeouts.isEmpty()) {
-            // The first call after its installation waits again.
-            byAgent.remove(agent);
-          }
-          settle(queries);
-        });
+    eventLoop.execute(() -> {
+      queries.running = false;
+      queries.answered |= !timeouts.orElse(Map.of()).isEmpty();
+      timeouts.ifPresent(it -> answers.accept(agent, it));
+      if (timeouts.isEmpty()) {
+        // The first call after its installation waits again.
+        byAgent.remove(agent);
+      }
+      settle(queries);
+    });
   }
 
   private static void settle(Queries queries) {

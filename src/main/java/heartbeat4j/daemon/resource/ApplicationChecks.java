@@ -132,11 +132,10 @@ public final class ApplicationChecks implements AutoCloseable {
                 notRun("the health check process does not answer"),
                 check.totalTimeout().plus(PROCESS_DELAY_MAX).toMillis(),
                 TimeUnit.MILLISECONDS)
-            .thenAccept(
-                result -> {
-                  answers.remove(job);
-                  whenDone.accept(result);
-                });
+            .thenAccept(result -> {
+              answers.remove(job);
+              whenDone.accept(result);
+            });
   }
 
   /** Without a thread for the query, the answer's deadline makes the result unknown. */

@@ -273,10 +273,9 @@ public final class DirectorManager implements AutoCloseable {
     }
     return files.entrySet().stream()
         .filter(other -> !other.getKey().equals(file))
-        .flatMap(
-            other ->
-                parsed.findCommonService(other.getValue()).stream()
-                    .map(it -> it + " is already defined in " + other.getKey()))
+        .flatMap(other ->
+            parsed.findCommonService(other.getValue()).stream()
+                .map(it -> it + " is already defined in " + other.getKey()))
         .findFirst();
   }
 
@@ -347,11 +346,10 @@ public final class DirectorManager implements AutoCloseable {
     Optional<FileTime> modified = modifiedTime(file);
     if (modified.isPresent() && !modified.equals(readAt.get(file))) {
       readAt.put(file, modified);
-      fileReader.execute(
-          () -> {
-            loadFileIfValid(file);
-            startOrReconfigureDirector(List.of());
-          });
+      fileReader.execute(() -> {
+        loadFileIfValid(file);
+        startOrReconfigureDirector(List.of());
+      });
     }
   }
 
@@ -406,14 +404,13 @@ public final class DirectorManager implements AutoCloseable {
     if (filesInUse.contains(file)) {
       executeVerb(job.verb(), file, callback);
     } else {
-      fileReader.execute(
-          () -> {
-            Optional<String> obstacle =
-                job.verb() == Verb.START ? ensureLoaded(file) : Optional.empty();
-            obstacle.ifPresentOrElse(
-                reason -> callback.accept(resultOf(reason)),
-                () -> executeVerb(job.verb(), file, callback));
-          });
+      fileReader.execute(() -> {
+        Optional<String> obstacle =
+            job.verb() == Verb.START ? ensureLoaded(file) : Optional.empty();
+        obstacle.ifPresentOrElse(
+            reason -> callback.accept(resultOf(reason)),
+            () -> executeVerb(job.verb(), file, callback));
+      });
     }
   }
 
@@ -534,12 +531,11 @@ public final class DirectorManager implements AutoCloseable {
         director ->
             director
                 .setWeightOverride(request.server(), wanted, mayBegin)
-                .thenApply(
-                    matchedServers ->
-                        matchedServers.isEmpty()
-                            ? new ControlAnswer.Refused(
-                                "no real server " + request.server() + " is configured")
-                            : new ControlAnswer.Ok(matchedServers)));
+                .thenApply(matchedServers ->
+                    matchedServers.isEmpty()
+                        ? new ControlAnswer.Refused(
+                            "no real server " + request.server() + " is configured")
+                        : new ControlAnswer.Ok(matchedServers)));
   }
 
   private void queryAndReply(

@@ -78,14 +78,12 @@ final class FailedScripts {
   /** The lines for {@code ha explain}, each preceded by its group and a tab. */
   synchronized List<String> describeFailures(Moment now) {
     List<String> lines = new ArrayList<>();
-    failures.forEach(
-        (call, failure) -> {
-          String age = AgeFormat.of(now.since(failure.at()).toMillis());
-          lines.add(
-              "%s\t%s failed %s ago with this output:"
-                  .formatted(call.group(), call.describe(), age));
-          failure.output().forEach(line -> lines.add(call.group() + "\t  " + line));
-        });
+    failures.forEach((call, failure) -> {
+      String age = AgeFormat.of(now.since(failure.at()).toMillis());
+      lines.add(
+          "%s\t%s failed %s ago with this output:".formatted(call.group(), call.describe(), age));
+      failure.output().forEach(line -> lines.add(call.group() + "\t  " + line));
+    });
     return lines;
   }
 }

@@ -30,10 +30,9 @@ final class HostNetfilter implements Netfilter {
   @Override
   public void deleteUnmarkedUdpFlows(Set<Endpoint> destinations, int mark, int mask) {
     try {
-      TrackedConnections.deleteUdpFlows(
-          (to, flowMark) ->
-              (flowMark & mask) != mark
-                  && destinations.contains(new Endpoint(to.getAddress(), to.getPort())));
+      TrackedConnections.deleteUdpFlows((to, flowMark) ->
+          (flowMark & mask) != mark
+              && destinations.contains(new Endpoint(to.getAddress(), to.getPort())));
     } catch (IOException e) {
       warnings.accept("cannot delete stale UDP flows: " + e.getMessage());
     }

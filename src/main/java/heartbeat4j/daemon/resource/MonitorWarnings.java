@@ -44,20 +44,18 @@ public final class MonitorWarnings {
       HealthConfig health, Predicate<GroupName> runsHere) {
     warnings
         .keySet()
-        .removeIf(
-            it ->
-                !runsHere.test(it.group())
-                    || !health
-                        .applicationCheckOf(it.group(), it.resource())
-                        .equals(Optional.of(it.check())));
+        .removeIf(it ->
+            !runsHere.test(it.group())
+                || !health
+                    .applicationCheckOf(it.group(), it.resource())
+                    .equals(Optional.of(it.check())));
     return warnings.entrySet().stream()
-        .map(
-            it ->
-                StatusDocument.Helper.failed(
-                    Code.CHECK_INCONCLUSIVE,
-                    "monitor " + it.getKey().resource().script(),
-                    HelperStatus.INCONCLUSIVE,
-                    it.getValue()))
+        .map(it ->
+            StatusDocument.Helper.failed(
+                Code.CHECK_INCONCLUSIVE,
+                "monitor " + it.getKey().resource().script(),
+                HelperStatus.INCONCLUSIVE,
+                it.getValue()))
         .toList();
   }
 }

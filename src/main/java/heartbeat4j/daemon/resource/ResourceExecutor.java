@@ -318,18 +318,17 @@ public final class ResourceExecutor implements AutoCloseable {
       storage.run(job, policy, environment, script, result -> reportResult(job, result));
       return;
     }
-    script.launch(
-        result -> {
-          if (address.isPresent() && job.verb() == Verb.START && result.succeeded()) {
-            vips.onAddedByScript(
-                address.get(),
-                call.force(),
-                reason ->
-                    reportResult(job, reason.map(ResourceExecutor::failureResult).orElse(result)));
-          } else {
-            reportResult(job, result);
-          }
-        });
+    script.launch(result -> {
+      if (address.isPresent() && job.verb() == Verb.START && result.succeeded()) {
+        vips.onAddedByScript(
+            address.get(),
+            call.force(),
+            reason ->
+                reportResult(job, reason.map(ResourceExecutor::failureResult).orElse(result)));
+      } else {
+        reportResult(job, result);
+      }
+    });
   }
 
   private Map<String, String> scriptEnvironment(Action.RunScript job, CallLimits limits) {
@@ -384,9 +383,8 @@ public final class ResourceExecutor implements AutoCloseable {
     vips.startAnnouncing(added);
     context
         .eventLoop()
-        .post(
-            engine ->
-                engine.onScriptsFinished(context.now(), finishOrFallBackToScripts(calls, answers)));
+        .post(engine ->
+            engine.onScriptsFinished(context.now(), finishOrFallBackToScripts(calls, answers)));
   }
 
   /** Returns the calls that have ended, and hands the others to their scripts. */

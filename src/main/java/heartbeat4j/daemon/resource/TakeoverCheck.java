@@ -58,14 +58,12 @@ public final class TakeoverCheck implements AutoCloseable {
   }
 
   private void updateFindings(Map<String, Set<GroupName>> found) {
-    found.forEach(
-        (finding, groups) -> {
-          if (!findings.containsKey(finding)) {
-            context.log(
-                Level.WARN,
-                "Takeover of %s is at risk: %s".formatted(describeGroups(groups), finding));
-          }
-        });
+    found.forEach((finding, groups) -> {
+      if (!findings.containsKey(finding)) {
+        context.log(
+            Level.WARN, "Takeover of %s is at risk: %s".formatted(describeGroups(groups), finding));
+      }
+    });
     if (found.isEmpty() && !findings.isEmpty()) {
       context.log(Level.INFO, "Takeover is no longer at risk: nothing is missing on this node");
     }
@@ -82,13 +80,12 @@ public final class TakeoverCheck implements AutoCloseable {
   /** One row for each finding. */
   public List<StatusDocument.Helper> statusRows() {
     return findings.entrySet().stream()
-        .map(
-            it ->
-                StatusDocument.Helper.failed(
-                    Code.TAKEOVER_AT_RISK,
-                    "takeover of " + describeGroups(it.getValue()),
-                    HelperStatus.AT_RISK,
-                    it.getKey()))
+        .map(it ->
+            StatusDocument.Helper.failed(
+                Code.TAKEOVER_AT_RISK,
+                "takeover of " + describeGroups(it.getValue()),
+                HelperStatus.AT_RISK,
+                it.getKey()))
         .toList();
   }
 

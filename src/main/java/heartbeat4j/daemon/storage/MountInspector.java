@@ -75,11 +75,10 @@ final class MountInspector {
     Optional<MountSettings> settings = targetOf(subject.resource).map(Target::settings);
     Optional<Mount> mount =
         settings
-            .flatMap(
-                own ->
-                    table.reversed().stream()
-                        .filter(it -> it.directory().equals(own.directory()))
-                        .findFirst())
+            .flatMap(own ->
+                table.reversed().stream()
+                    .filter(it -> it.directory().equals(own.directory()))
+                    .findFirst())
             .filter(it -> !MountSettings.isClusterType(it.type()));
     Optional<BlockDevice> device = mount.flatMap(BlockDevice::of);
     if (device.isEmpty() || belongsToHost(device.get(), settings.orElseThrow(), table)) {

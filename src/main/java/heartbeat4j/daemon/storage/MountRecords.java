@@ -59,10 +59,8 @@ final class MountRecords {
   /** Replaces the resource's entry for the same device. */
   synchronized void add(Entry entry) {
     if (!entries.contains(entry)) {
-      entries.removeIf(
-          it ->
-              it.resource.equals(entry.resource)
-                  && it.device.number().equals(entry.device.number()));
+      entries.removeIf(it ->
+          it.resource.equals(entry.resource) && it.device.number().equals(entry.device.number()));
       entries.add(entry);
       store();
     }

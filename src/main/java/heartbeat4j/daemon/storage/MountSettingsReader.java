@@ -104,10 +104,8 @@ final class MountSettingsReader {
     String directory =
         UNIT_ESCAPE
             .matcher("/" + name.replace('-', '/'))
-            .replaceAll(
-                it ->
-                    Matcher.quoteReplacement(
-                        Character.toString(Integer.parseInt(it.group(1), 16))));
+            .replaceAll(it ->
+                Matcher.quoteReplacement(Character.toString(Integer.parseInt(it.group(1), 16))));
     return new MountSettings(
         values.getOrDefault("What", ""),
         directory,

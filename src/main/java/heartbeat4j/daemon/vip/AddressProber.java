@@ -59,15 +59,14 @@ final class AddressProber implements AutoCloseable {
     // A new thread would need milliseconds to start.
     boolean onReserve = !reserveBusy.getAndSet(true);
     Executor executor = onReserve ? reserve : this::execute;
-    executor.execute(
-        () -> {
-          List<ProbeResult> results = runProbes(addresses, probe.time(), probe.sources());
-          if (onReserve) {
-            reserveBusy.set(false);
-          }
-          AddressEvent event = new AddressEvent.Probed(probe, context.now(), results);
-          context.eventLoop().post(engine -> engine.onAddressEvent(context.now(), event));
-        });
+    executor.execute(() -> {
+      List<ProbeResult> results = runProbes(addresses, probe.time(), probe.sources());
+      if (onReserve) {
+        reserveBusy.set(false);
+      }
+      AddressEvent event = new AddressEvent.Probed(probe, context.now(), results);
+      context.eventLoop().post(engine -> engine.onAddressEvent(context.now(), event));
+    });
   }
 
   /**
@@ -122,11 +121,10 @@ final class AddressProber implements AutoCloseable {
    */
   void awaitUsableAsync(
       AddressResource address, boolean force, Consumer<Optional<String>> callback) {
-    execute(
-        () -> {
-          Optional<String> refusal = awaitDuplicateDetection(address, force);
-          context.eventLoop().post(_ -> callback.accept(refusal));
-        });
+    execute(() -> {
+      Optional<String> refusal = awaitDuplicateDetection(address, force);
+      context.eventLoop().post(_ -> callback.accept(refusal));
+    });
   }
 
   private Optional<String> awaitDuplicateDetection(AddressResource address, boolean force) {

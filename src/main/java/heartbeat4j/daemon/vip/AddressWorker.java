@@ -44,14 +44,13 @@ public final class AddressWorker implements AutoCloseable {
 
   /** Acquires the thread and the socket, which the host may refuse at the time of a takeover. */
   public void start() {
-    executor.execute(
-        () -> {
-          try {
-            openSocket();
-          } catch (IOException _) {
-            // The first request tries again.
-          }
-        });
+    executor.execute(() -> {
+      try {
+        openSocket();
+      } catch (IOException _) {
+        // The first request tries again.
+      }
+    });
   }
 
   /** Queues a batch without blocking. */

@@ -102,23 +102,21 @@ final class AnnouncementScheduler implements AutoCloseable {
 
   /** Starts announcing these addresses, immediately and in one round. */
   void startAnnouncing(List<AddressResource> addresses) {
-    execute(
-        () -> {
-          for (AddressResource address : addresses) {
-            if (states.putIfAbsent(addressKey(address), new AnnouncementState(address)) == null) {
-              scheduleNow(address);
-            }
-          }
-        });
+    execute(() -> {
+      for (AddressResource address : addresses) {
+        if (states.putIfAbsent(addressKey(address), new AnnouncementState(address)) == null) {
+          scheduleNow(address);
+        }
+      }
+    });
   }
 
   /** Stops announcing these addresses, then runs the callback. */
   void stopAnnouncing(List<AddressResource> addresses, Runnable callback) {
-    execute(
-        () -> {
-          addresses.forEach(address -> removeAddressState(addressKey(address)));
-          callback.run();
-        });
+    execute(() -> {
+      addresses.forEach(address -> removeAddressState(addressKey(address)));
+      callback.run();
+    });
   }
 
   /** Sends the announcements that were postponed for lack of a recent heartbeat. */
@@ -132,36 +130,32 @@ final class AnnouncementScheduler implements AutoCloseable {
   void retainOnly(Collection<AddressResource> wanted) {
     Set<String> keys =
         wanted.stream().map(AnnouncementScheduler::addressKey).collect(Collectors.toSet());
-    execute(
-        () ->
-            List.copyOf(states.keySet()).stream()
-                .filter(key -> !keys.contains(key))
-                .forEach(this::removeAddressState));
+    execute(() ->
+        List.copyOf(states.keySet()).stream()
+            .filter(key -> !keys.contains(key))
+            .forEach(this::removeAddressState));
   }
 
   /** Restarts the initial rounds, after a network change that may have reset ARP caches. */
   void restartInitialRounds(Predicate<AddressResource> filter) {
-    execute(
-        () ->
-            List.copyOf(states.values()).stream()
-                .filter(address -> filter.test(address.resource()))
-                .forEach(
-                    address -> {
-                      address.restartInitialRounds();
-                      scheduleNow(address.resource());
-                    }));
+    execute(() ->
+        List.copyOf(states.values()).stream()
+            .filter(address -> filter.test(address.resource()))
+            .forEach(address -> {
+              address.restartInitialRounds();
+              scheduleNow(address.resource());
+            }));
   }
 
   /** Reorders the virtual IPs behind a permanent address that the host has just received. */
   void moveBehindHostAddresses() {
-    execute(
-        () -> {
-          try (Netlink netlink = Netlink.open()) {
-            moveBehindHostAddresses(netlink, NetworkSnapshot.read(netlink), states.values());
-          } catch (IOException e) {
-            logReorderFailure(e.getMessage());
-          }
-        });
+    execute(() -> {
+      try (Netlink netlink = Netlink.open()) {
+        moveBehindHostAddresses(netlink, NetworkSnapshot.read(netlink), states.values());
+      } catch (IOException e) {
+        logReorderFailure(e.getMessage());
+      }
+    });
   }
 
   /** Returns the announcement status of an address; may be called on any thread. */
@@ -417,14 +411,13 @@ final class AnnouncementScheduler implements AutoCloseable {
             ? Optional.of(
                 ConflictSearch.probeHeldAddress(network, iface, entry.address(), CONFLICT_TIMEOUT))
             : Optional.empty();
-    execute(
-        () -> {
-          address.recordNeighbourAnswers(roundsStartedAt, now, answers);
-          conflict.ifPresent(answer -> recordConflict(address, answer, iface));
-          if (states.get(addressKey(address.resource())) == address) {
-            publishStatus(addressKey(address.resource()), address);
-          }
-        });
+    execute(() -> {
+      address.recordNeighbourAnswers(roundsStartedAt, now, answers);
+      conflict.ifPresent(answer -> recordConflict(address, answer, iface));
+      if (states.get(addressKey(address.resource())) == address) {
+        publishStatus(addressKey(address.resource()), address);
+      }
+    });
   }
 
   private void recordConflict(

@@ -106,11 +106,10 @@ public final class KernelLeases {
   /** Adds {@link #currentLease} to the environment of a script. */
   public Map<String, String> withLeaseVariables(Map<String, String> environment) {
     Map<String, String> all = new TreeMap<>(environment);
-    currentLease.ifPresent(
-        lease -> {
-          all.put("HA_ADDRESS_LEASE", "" + lease.seconds());
-          all.put("HA_ADDRESS_UNTIL", "" + lease.until().nanos() / HUNDREDTH_NANOS);
-        });
+    currentLease.ifPresent(lease -> {
+      all.put("HA_ADDRESS_LEASE", "" + lease.seconds());
+      all.put("HA_ADDRESS_UNTIL", "" + lease.until().nanos() / HUNDREDTH_NANOS);
+    });
     return all;
   }
 
@@ -135,11 +134,10 @@ public final class KernelLeases {
             result.at(), toVips(result.renewed()), toVips(result.missing()), refused);
     context
         .eventLoop()
-        .postWithoutBlocking(
-            engine -> {
-              result.errors().forEach(error -> context.log(ERROR, error));
-              engine.onAddressEvent(context.now(), event);
-            });
+        .postWithoutBlocking(engine -> {
+          result.errors().forEach(error -> context.log(ERROR, error));
+          engine.onAddressEvent(context.now(), event);
+        });
   }
 
   private static List<Vip> toVips(Collection<AddressResource> resources) {

@@ -319,11 +319,9 @@ public final class VipManager implements AutoCloseable {
   private List<String> unmodifiedScripts(boolean v6) {
     return AddressScripts.names().stream()
         .filter(_ -> canAnnounce)
-        .filter(
-            name ->
-                context.scriptLocator().locate(name)
-                        instanceof ScriptLocator.Located.Found(var script)
-                    && AddressScripts.isAsShipped(script, v6))
+        .filter(name ->
+            context.scriptLocator().locate(name) instanceof ScriptLocator.Located.Found(var script)
+                && AddressScripts.isAsShipped(script, v6))
         .toList();
   }
 

@@ -277,9 +277,8 @@ public final class AddressActions {
                 && route.covers(wanted.address());
     return routes.stream()
         .filter(same)
-        .anyMatch(
-            route ->
-                route.secondsLeft().isEmpty() || route.secondsLeft().getAsInt() > lease.seconds());
+        .anyMatch(route ->
+            route.secondsLeft().isEmpty() || route.secondsLeft().getAsInt() > lease.seconds());
   }
 
   // --- stop ---------------------------------------------------------------------------------

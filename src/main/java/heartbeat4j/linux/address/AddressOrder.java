@@ -52,9 +52,8 @@ public final class AddressOrder {
       Predicate<InetAddress> isVirtual) {
     return network.findAssignedEntries(address).stream()
         .filter(entry -> precedesHostAddress(entry, network.addresses(), isVirtual))
-        .map(
-            entry ->
-                netlink.moveAddressToEnd(entry.withLifetime(remainingLifetime(entry.lifetime()))))
+        .map(entry ->
+            netlink.moveAddressToEnd(entry.withLifetime(remainingLifetime(entry.lifetime()))))
         .reduce((one, other) -> one instanceof AddressChange.Refused ? one : other);
   }
 

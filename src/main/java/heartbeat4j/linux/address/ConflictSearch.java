@@ -212,9 +212,8 @@ public final class ConflictSearch {
     Set<MacAddress> own = localMacs(network.interfaces());
     Duration wait = AddressProbe.waitPerProbe(time);
     return hosts.stream()
-        .filter(
-            h ->
-                replyingMac(AddressProbe.probe(iface, from, h, own, wait)).equals(Optional.of(mac)))
+        .filter(h ->
+            replyingMac(AddressProbe.probe(iface, from, h, own, wait)).equals(Optional.of(mac)))
         .findFirst();
   }
 

@@ -69,12 +69,11 @@ final class ProxyDetection {
   /** Returns the addresses for which a proxy replied; all must be of one family. */
   Set<InetAddress> findProxied(Map<InetAddress, AddressProbe.Answer> answers) {
     Map<InetAddress, MacAddress> replies = new LinkedHashMap<>();
-    answers.forEach(
-        (address, answer) -> {
-          if (answer instanceof AddressProbe.Answer.Taken(MacAddress by)) {
-            replies.put(address, by);
-          }
-        });
+    answers.forEach((address, answer) -> {
+      if (answer instanceof AddressProbe.Answer.Taken(MacAddress by)) {
+        replies.put(address, by);
+      }
+    });
     if (replies.isEmpty()) {
       return Set.of();
     }
@@ -194,12 +193,11 @@ final class ProxyDetection {
     Set<InetAddress> reached = ConcurrentHashMap.newKeySet();
     List<Runnable> pings = new ArrayList<>();
     for (InetAddress address : remote) {
-      pings.add(
-          () -> {
-            if (IntStream.range(0, PING_ATTEMPTS).anyMatch(_ -> answersPing(address))) {
-              reached.add(address);
-            }
-          });
+      pings.add(() -> {
+        if (IntStream.range(0, PING_ATTEMPTS).anyMatch(_ -> answersPing(address))) {
+          reached.add(address);
+        }
+      });
     }
     Threads.runAll("address ping", PINGS_MAX, pings);
     return reached;

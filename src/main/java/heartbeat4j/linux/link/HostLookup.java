@@ -98,10 +98,9 @@ final class HostLookup {
           // Keep the current address if the name server rotates several.
           .reduce((first, next) -> answer.equals(new Answer.Found(next)) ? next : first)
           .<Answer>map(Answer.Found::new)
-          .orElseGet(
-              () ->
-                  new Answer.Unknown(
-                      "no " + (wanted == Inet6Address.class ? "IPv6" : "IPv4") + " address"));
+          .orElseGet(() ->
+              new Answer.Unknown(
+                  "no " + (wanted == Inet6Address.class ? "IPv6" : "IPv4") + " address"));
     } catch (UnknownHostException e) {
       return new Answer.Unknown("" + e.getMessage());
     }

@@ -27,10 +27,9 @@ public record LinkTopology(List<LinkEndpoint> links, boolean witness, List<Membe
     List<LinkEndpoint> ends = links.stream().filter(it -> it.name().equals(link)).toList();
     List<Member> expected =
         peers.stream()
-            .filter(
-                peer ->
-                    peer.receivedOn().contains(link)
-                        || ends.stream().anyMatch(it -> mayReach(it, peer)))
+            .filter(peer ->
+                peer.receivedOn().contains(link)
+                    || ends.stream().anyMatch(it -> mayReach(it, peer)))
             .toList();
     // A link that leads nowhere is broken or misconfigured, unless it is in this node's ha.cf
     // only because all members share that file.

@@ -209,11 +209,10 @@ public final class PingLink {
       return; // The socket receives the replies to all pings from this host.
     }
     echo.matchReply(reply.message())
-        .ifPresent(
-            packet -> {
-              counters.received.increment();
-              listener.onReply(this, reply.from(), packet);
-            });
+        .ifPresent(packet -> {
+          counters.received.increment();
+          listener.onReply(this, reply.from(), packet);
+        });
   }
 
   private static boolean resolvesTo(HostLookup host, InetAddress address) {

@@ -101,10 +101,9 @@ final class Routing {
     return sources.nonVirtualAddressesOrAll(device).stream()
         .filter(own -> own.broadcast().isPresent())
         .findFirst()
-        .map(
-            own ->
-                new LinkDestinations.Destination(
-                    Optional.of(own.address()), new InetSocketAddress(own.broadcast().get(), port)))
+        .map(own ->
+            new LinkDestinations.Destination(
+                Optional.of(own.address()), new InetSocketAddress(own.broadcast().get(), port)))
         .orElseThrow(() -> noBroadcastException(device));
   }
 

@@ -24,12 +24,11 @@ public final class Counters {
   /** The non-zero counters by label. */
   public SortedMap<String, Long> nonZeroCounts() {
     SortedMap<String, Long> counted = new TreeMap<>();
-    counts.forEach(
-        (counter, count) -> {
-          if (count.sum() > 0) {
-            counted.put(counter.label(), count.sum());
-          }
-        });
+    counts.forEach((counter, count) -> {
+      if (count.sum() > 0) {
+        counted.put(counter.label(), count.sum());
+      }
+    });
     return counted;
   }
 }

@@ -65,11 +65,10 @@ final class NetworkStateTracker {
   /** An address with several prefix lengths counts as one, and is removed with the last. */
   private boolean existsWithOtherPrefix(InterfaceAddress address) {
     return addresses.values().stream()
-        .anyMatch(
-            other ->
-                other.index() == address.index()
-                    && other.address().equals(address.address())
-                    && other.prefix() != address.prefix());
+        .anyMatch(other ->
+            other.index() == address.index()
+                && other.address().equals(address.address())
+                && other.prefix() != address.prefix());
   }
 
   private List<NetworkEvent> recordPresent(InterfaceState current) {
@@ -105,14 +104,13 @@ final class NetworkStateTracker {
     // The kernel normally reports each removal first; any remaining address is gone too.
     addresses
         .values()
-        .removeIf(
-            address -> {
-              boolean removed = address.index() == state.index();
-              if (removed) {
-                events.add(new NetworkEvent.AddressRemoved(address));
-              }
-              return removed;
-            });
+        .removeIf(address -> {
+          boolean removed = address.index() == state.index();
+          if (removed) {
+            events.add(new NetworkEvent.AddressRemoved(address));
+          }
+          return removed;
+        });
     before.ifPresent(known -> events.add(new NetworkEvent.InterfaceRemoved(known)));
     return events;
   }

@@ -110,11 +110,10 @@ public record NeighbourPacket(
     ByteBuffer message = ByteBuffer.allocate(FIXED_BYTES + mac.map(_ -> OPTION_BYTES).orElse(0));
     message.put((byte) type).put((byte) 0).putShort((short) 0);
     message.put((byte) flags).put(new byte[3]).put(target.getAddress());
-    mac.ifPresent(
-        m -> {
-          int option = type == SOLICITATION ? SOURCE_MAC : TARGET_MAC;
-          message.put((byte) option).put((byte) 1).put(m.bytes());
-        });
+    mac.ifPresent(m -> {
+      int option = type == SOLICITATION ? SOURCE_MAC : TARGET_MAC;
+      message.put((byte) option).put((byte) 1).put(m.bytes());
+    });
     message.putShort(CHECKSUM_AT, checksum(source, destination, message.array()));
     return message.array();
   }

@@ -39,12 +39,11 @@ public final class DebugLogWriter {
       DROPPED_BYTES.addAndGet(bytes.length);
       return;
     }
-    WRITER.execute(
-        () -> {
-          write(log, bytes);
-          ROOM.release(bytes.length + ENTRY_BYTES);
-          reportDroppedOutput(log);
-        });
+    WRITER.execute(() -> {
+      write(log, bytes);
+      ROOM.release(bytes.length + ENTRY_BYTES);
+      reportDroppedOutput(log);
+    });
   }
 
   /** Waits a short time for the queued output, which ends with that of the last stop scripts. */

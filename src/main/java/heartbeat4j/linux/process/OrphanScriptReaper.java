@@ -36,16 +36,15 @@ final class OrphanScriptReaper {
         terminateGroups(running.values().stream().flatMap(List::stream).toList(), grace);
     List<Path> obsolete = new ArrayList<>(listRunRecords(directory));
     List<ScriptRunner.ReapedOrphan> orphans = new ArrayList<>();
-    running.forEach(
-        (run, groups) -> {
-          List<Long> alive = groups.stream().filter(survivors::contains).toList();
-          if (run.isStartAction() && !alive.isEmpty()) {
-            unkillable.recordSurvivors(RunRecord.withoutVerb(run.script()), alive);
-            obsolete.remove(run.file());
-          }
-          orphans.add(
-              new ScriptRunner.ReapedOrphan(run.abbreviatedScript(), run.group(), alive.isEmpty()));
-        });
+    running.forEach((run, groups) -> {
+      List<Long> alive = groups.stream().filter(survivors::contains).toList();
+      if (run.isStartAction() && !alive.isEmpty()) {
+        unkillable.recordSurvivors(RunRecord.withoutVerb(run.script()), alive);
+        obsolete.remove(run.file());
+      }
+      orphans.add(
+          new ScriptRunner.ReapedOrphan(run.abbreviatedScript(), run.group(), alive.isEmpty()));
+    });
     // Delete the records last, so that the next daemon can resume if this one is killed too.
     obsolete.forEach(RunRecord::delete);
     return orphans;

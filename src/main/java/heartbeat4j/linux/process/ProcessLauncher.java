@@ -47,12 +47,11 @@ final class ProcessLauncher {
    */
   static Process startShell(Path workingDirectory) throws IOException {
     File directory = workingDirectory.toFile();
-    return HelperProcess.start(
-        () ->
-            LAUNCHER.exec(
-                new CommandLine(SETSID).addArgument("sh"),
-                Map.of(),
-                directory.isDirectory() ? directory : new File("/")));
+    return HelperProcess.start(() ->
+        LAUNCHER.exec(
+            new CommandLine(SETSID).addArgument("sh"),
+            Map.of(),
+            directory.isDirectory() ? directory : new File("/")));
   }
 
   /**

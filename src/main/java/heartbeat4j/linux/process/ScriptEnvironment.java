@@ -114,13 +114,12 @@ public record ScriptEnvironment(
   // Skips names that are invalid in a shell, and values that contain a NUL.
   private static Map<String, String> withHaPrefix(Map<String, String> values) {
     Map<String, String> result = new TreeMap<>();
-    values.forEach(
-        (name, value) -> {
-          String full = "HA_" + name;
-          if (NAME.matcher(full).matches() && value.indexOf('\0') < 0) {
-            result.put(full, value);
-          }
-        });
+    values.forEach((name, value) -> {
+      String full = "HA_" + name;
+      if (NAME.matcher(full).matches() && value.indexOf('\0') < 0) {
+        result.put(full, value);
+      }
+    });
     return result;
   }
 

@@ -217,11 +217,10 @@ public final class ScriptRunner {
       try (ScriptThrottle.Permit running = permit.get()) {
         return job.isKillRequested()
             ? KILLED_BEFORE_START
-            : run.runToCompletion(
-                () -> {
-                  running.endStartPhase();
-                  DelayedScripts.remove(job);
-                });
+            : run.runToCompletion(() -> {
+              running.endStartPhase();
+              DelayedScripts.remove(job);
+            });
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

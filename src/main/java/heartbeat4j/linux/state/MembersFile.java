@@ -199,15 +199,14 @@ public final class MembersFile {
     last.lists().forEach(list -> text.append("list " + list.encode() + "\n"));
     last.protections().forEach(it -> text.append("protection " + lowerCaseName(it) + "\n"));
     last.peers()
-        .forEach(
-            (node, peer) ->
-                text.append(
-                    "peer %s %s %s %s\n"
-                        .formatted(
-                            node,
-                            lowerCaseName(peer.activity()),
-                            peer.generation(),
-                            peer.guarded() ? "1" : "0")));
+        .forEach((node, peer) ->
+            text.append(
+                "peer %s %s %s %s\n"
+                    .formatted(
+                        node,
+                        lowerCaseName(peer.activity()),
+                        peer.generation(),
+                        peer.guarded() ? "1" : "0")));
     last.omittingPeers().forEach(node -> text.append("omitted_by " + node + "\n"));
     file.replace(text.toString());
     if (!last.profiles().equals(writtenProfiles)) {

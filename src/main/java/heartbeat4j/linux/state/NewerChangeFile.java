@@ -50,10 +50,8 @@ public final class NewerChangeFile {
       return Optional.empty();
     }
     return ChangeSummary.parse(fields[3])
-        .map(
-            it ->
-                new NewerChange(
-                    fields[1], NodeName.of(fields[2]), it, fields[0].equals(CAUGHT_UP)));
+        .map(it ->
+            new NewerChange(fields[1], NodeName.of(fields[2]), it, fields[0].equals(CAUGHT_UP)));
   }
 
   /** The last stored value, even if it has not reached the disk yet. */

@@ -73,11 +73,9 @@ public final class RestartStateFile {
     }
     state
         .manualMoves()
-        .forEach(
-            (group, end) ->
-                text.append(
-                    "move %s %s\n"
-                        .formatted(end.equals(Moment.NEVER) ? "never" : end.nanos(), group)));
+        .forEach((group, end) ->
+            text.append(
+                "move %s %s\n".formatted(end.equals(Moment.NEVER) ? "never" : end.nanos(), group)));
     state
         .roles()
         .forEach((group, role) -> text.append("role %s %s\n".formatted(role.name(), group)));

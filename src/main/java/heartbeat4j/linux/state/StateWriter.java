@@ -40,11 +40,10 @@ final class StateWriter {
 
   void writeAsync() {
     if (!queued.getAndSet(true)) {
-      executor.execute(
-          () -> {
-            queued.set(false);
-            writeNow();
-          });
+      executor.execute(() -> {
+        queued.set(false);
+        writeNow();
+      });
     }
   }
 

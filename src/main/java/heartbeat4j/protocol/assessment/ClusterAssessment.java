@@ -184,10 +184,9 @@ public final class ClusterAssessment {
       report
           .problem()
           .filter(it -> !stops.isFoundHereToo(now, policy.get(), it))
-          .map(
-              it ->
-                  StopAssessment.findTiebreakerProblem(peer.name(), it)
-                      .orElseGet(() -> peerProblemFinding(peer.name(), it)))
+          .map(it ->
+              StopAssessment.findTiebreakerProblem(peer.name(), it)
+                  .orElseGet(() -> peerProblemFinding(peer.name(), it)))
           .ifPresent(findings::add);
     }
     findings.addAll(FenceDeviceDifferences.find(policy.get(), peersInContact()));
@@ -234,12 +233,11 @@ public final class ClusterAssessment {
   /** A silent node reads no heartbeats, so what it knows about its peers is outdated. */
   private List<Peer> peersInContact() {
     List<Peer> peers = new ArrayList<>(membership.peers());
-    peers.removeIf(
-        it ->
-            ownership.areHeartbeatsSuspended()
-                || !it.isAlive()
-                || it.isShuttingDown()
-                || !ownership.isMember(it));
+    peers.removeIf(it ->
+        ownership.areHeartbeatsSuspended()
+            || !it.isAlive()
+            || it.isShuttingDown()
+            || !ownership.isMember(it));
     return peers;
   }
 

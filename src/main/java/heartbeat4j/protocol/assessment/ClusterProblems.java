@@ -105,11 +105,10 @@ final class ClusterProblems {
     String advice =
         "maintenance cannot be ended while %s is silent; repair the link, or power %s off and run";
     NextStep nextStep = new NextStep(advice, "ha fence-confirm %s").withName(peer);
-    problems.replaceAll(
-        it ->
-            it.code() == Code.GROUP_UNMANAGED || it.code() == Code.FENCING_PENDING
-                ? new StatusProblem(it.code(), it.severity(), it.subject(), it.text(), nextStep)
-                : it);
+    problems.replaceAll(it ->
+        it.code() == Code.GROUP_UNMANAGED || it.code() == Code.FENCING_PENDING
+            ? new StatusProblem(it.code(), it.severity(), it.subject(), it.text(), nextStep)
+            : it);
   }
 
   /** A finding describes an effect, so it follows the problems that may be its cause. */

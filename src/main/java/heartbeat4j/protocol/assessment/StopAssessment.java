@@ -50,13 +50,12 @@ final class StopAssessment {
       ownership
           .cleanStops()
           .findObstaclesFromFailedLinks(now)
-          .forEach(
-              (node, obstacle) ->
-                  findings.add(
-                      new Finding(
-                          Kind.STOP_UNSAFE,
-                          node.text(),
-                          "if %s stopped, %s".formatted(node, obstacle.text()))));
+          .forEach((node, obstacle) ->
+              findings.add(
+                  new Finding(
+                      Kind.STOP_UNSAFE,
+                      node.text(),
+                      "if %s stopped, %s".formatted(node, obstacle.text()))));
     }
     if (isTiebreakerMissing(now, policy)) {
       String addresses =

@@ -147,16 +147,15 @@ final class GroupRequests {
     }
     pendingResponses
         .entrySet()
-        .removeIf(
-            each -> {
-              if (!resources.isReleased(each.getKey())) {
-                return false;
-              }
-              String weOwn = each.getValue() ? "yes" : "no";
-              transmitter.sendTo(
-                  peerState.peer(), new Body.GroupRequestAnswer(each.getKey().text(), weOwn, "OK"));
-              return true;
-            });
+        .removeIf(each -> {
+          if (!resources.isReleased(each.getKey())) {
+            return false;
+          }
+          String weOwn = each.getValue() ? "yes" : "no";
+          transmitter.sendTo(
+              peerState.peer(), new Body.GroupRequestAnswer(each.getKey().text(), weOwn, "OK"));
+          return true;
+        });
   }
 
   private PendingRequest requestIfDue(

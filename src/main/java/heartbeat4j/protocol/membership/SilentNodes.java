@@ -127,9 +127,8 @@ public final class SilentNodes {
         .getOrDefault(peer.name(), new EnumMap<>(HostEvidence.class))
         .entrySet()
         .stream()
-        .filter(
-            evidence ->
-                !peer.hasShutDownCleanly() || evidence.getKey() == HostEvidence.OLD_GENERATION)
+        .filter(evidence ->
+            !peer.hasShutDownCleanly() || evidence.getKey() == HostEvidence.OLD_GENERATION)
         .filter(evidence -> isEvidenceCurrent(now, evidence.getValue(), peer))
         .map(evidence -> evidence.getKey().describe(evidence.getValue().detail()))
         .findFirst();

@@ -179,16 +179,15 @@ public record AdminSetting(
             .filter(it -> !it.equals("-"))
             .map(it -> Duration.ofMillis(Long.parseLong(it)));
     return Kind.parse(cells.group(1))
-        .map(
-            kind ->
-                new AdminSetting(
-                    new SettingKey(kind, cells.group(2)),
-                    cells.group(3).equals("on"),
-                    Long.parseLong(cells.group(4)),
-                    NodeName.of(cells.group(5)),
-                    cells.group(6),
-                    Long.parseLong(cells.group(7)),
-                    left,
-                    List.of()));
+        .map(kind ->
+            new AdminSetting(
+                new SettingKey(kind, cells.group(2)),
+                cells.group(3).equals("on"),
+                Long.parseLong(cells.group(4)),
+                NodeName.of(cells.group(5)),
+                cells.group(6),
+                Long.parseLong(cells.group(7)),
+                left,
+                List.of()));
   }
 }

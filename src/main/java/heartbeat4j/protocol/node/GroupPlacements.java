@@ -28,21 +28,18 @@ final class GroupPlacements {
     Set<GroupName> disabled = admin.disabledGroups();
     List<NodeName> dead = peers.stream().filter(Peer::isDead).map(Peer::name).toList();
     List<GroupPlacement> placements = new ArrayList<>(owners.size());
-    owners.forEach(
-        (group, nodes) -> {
-          Map<NodeName, GroupState> reported =
-              transitions.getOrDefault(group, Collections.emptyMap());
-          GroupState wanted = disabled.contains(group) ? GroupState.STOPPED : GroupState.RUNNING;
-          List<GroupState> states = new ArrayList<>();
-          for (NodeName node : nodes) {
-            states.add(
-                dead.contains(node) ? GroupState.UNKNOWN : reported.getOrDefault(node, wanted));
-          }
-          if (nodes.isEmpty()) {
-            states.addAll(reported.values());
-          }
-          placements.add(new GroupPlacement(group, nodes, states, disabled.contains(group)));
-        });
+    owners.forEach((group, nodes) -> {
+      Map<NodeName, GroupState> reported = transitions.getOrDefault(group, Collections.emptyMap());
+      GroupState wanted = disabled.contains(group) ? GroupState.STOPPED : GroupState.RUNNING;
+      List<GroupState> states = new ArrayList<>();
+      for (NodeName node : nodes) {
+        states.add(dead.contains(node) ? GroupState.UNKNOWN : reported.getOrDefault(node, wanted));
+      }
+      if (nodes.isEmpty()) {
+        states.addAll(reported.values());
+      }
+      placements.add(new GroupPlacement(group, nodes, states, disabled.contains(group)));
+    });
     return placements;
   }
 }

@@ -28,16 +28,14 @@ public record InterruptingReload(
     return resources
         .findResourceInterruptedBy(changed.groups())
         .filter(_ -> !changesClusterSettings(changed))
-        .flatMap(
-            resource ->
-                ownership
-                    .findStartObstacleAfterReload()
-                    .or(() -> findLatePeer(requestedAt))
-                    .map(
-                        cause ->
-                            ("%s, so nothing could start after the new haresources has stopped"
-                                    + " %s; resolve that and try again, or revert haresources")
-                                .formatted(cause, resource)));
+        .flatMap(resource ->
+            ownership
+                .findStartObstacleAfterReload()
+                .or(() -> findLatePeer(requestedAt))
+                .map(cause ->
+                    ("%s, so nothing could start after the new haresources has stopped"
+                            + " %s; resolve that and try again, or revert haresources")
+                        .formatted(cause, resource)));
   }
 
   /** Such a reload may be the remedy, and bars starts on the other nodes until all have it. */

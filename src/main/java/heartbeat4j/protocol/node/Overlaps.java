@@ -19,12 +19,11 @@ final class Overlaps {
   /** Empty unless the cluster has exactly one peer. */
   static List<Status.Overlap> of(Policy policy, Optional<OnlyPeer> node) {
     List<Status.Overlap> all = new ArrayList<>();
-    node.ifPresent(
-        peer -> {
-          all.add(overlapOnLocalStall(policy, peer).asLocal());
-          all.add(overlapOnPeerStall(policy, peer));
-          all.add(overlapOnPartition(policy));
-        });
+    node.ifPresent(peer -> {
+      all.add(overlapOnLocalStall(policy, peer).asLocal());
+      all.add(overlapOnPeerStall(policy, peer));
+      all.add(overlapOnPartition(policy));
+    });
     return all;
   }
 

@@ -131,11 +131,10 @@ final class Expectations {
           missingReportReason(preferred)
               .or(() -> missingReportReason(other))
               .map(Expected::noOwner)
-              .orElseGet(
-                  () ->
-                      resourceSet.isUnheldSince(active)
-                          ? Expected.of(node, reason, "both nodes were active", active)
-                          : Expected.of(node, reason, "its release", now));
+              .orElseGet(() ->
+                  resourceSet.isUnheldSince(active)
+                      ? Expected.of(node, reason, "both nodes were active", active)
+                      : Expected.of(node, reason, "its release", now));
     };
   }
 

@@ -109,9 +109,8 @@ public final class BundleTable {
       candidacy
           .bundle()
           .groups()
-          .forEach(
-              line ->
-                  owners.put(line.name(), ownersUnderAnyName(line, withoutBarred(line, nodes))));
+          .forEach(line ->
+              owners.put(line.name(), ownersUnderAnyName(line, withoutBarred(line, nodes))));
     }
     return owners;
   }
@@ -140,15 +139,13 @@ public final class BundleTable {
     Bundles bundles = candidacies.bundles();
     candidacies
         .byName()
-        .forEach(
-            (name, each) ->
-                annotations.put(name, explanationOf(each).groupViewAnnotator(now, owners)));
+        .forEach((name, each) ->
+            annotations.put(name, explanationOf(each).groupViewAnnotator(now, owners)));
     return views.stream()
-        .map(
-            it ->
-                bundles.hasGroup(it.name())
-                    ? annotations.get(bundles.bundleNameOf(it.name())).apply(it)
-                    : it)
+        .map(it ->
+            bundles.hasGroup(it.name())
+                ? annotations.get(bundles.bundleNameOf(it.name())).apply(it)
+                : it)
         .toList();
   }
 }

@@ -97,9 +97,8 @@ record CandidacyExplanation(
     GroupName name = candidacy.name();
     return electorate
         .peersVotingForOthers(name)
-        .map(
-            voter ->
-                "%s votes for %s".formatted(voter.name(), voter.reportedVote(name).orElseThrow()))
+        .map(voter ->
+            "%s votes for %s".formatted(voter.name(), voter.reportedVote(name).orElseThrow()))
         .collect(Collectors.joining(", "));
   }
 }

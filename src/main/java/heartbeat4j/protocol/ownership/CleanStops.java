@@ -88,10 +88,8 @@ public final class CleanStops {
         .filter(it -> !it.equals(stopping) && !hasMajorityWithout(contacts, it, stopping))
         .filter(it -> runsGroups(now, it) && contacts.areInContact(it, stopping))
         .findFirst()
-        .map(
-            owner ->
-                describe(
-                    contacts, "%s would lose its majority and stop its groups", owner, stopping));
+        .map(owner ->
+            describe(contacts, "%s would lose its majority and stop its groups", owner, stopping));
   }
 
   /** If no node is eligible for a group, only a lack of quorum is a matter of contact. */

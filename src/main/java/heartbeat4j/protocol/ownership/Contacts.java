@@ -39,10 +39,8 @@ final class Contacts {
 
   private List<NodeName> findMissingVoters(NodeName node) {
     List<NodeName> missing = new ArrayList<>(policy.nodes());
-    missing.removeIf(
-        it ->
-            it.equals(node)
-                || (isPresent(it) && areInContact(node, it) && !areVotesLate(node, it)));
+    missing.removeIf(it ->
+        it.equals(node) || (isPresent(it) && areInContact(node, it) && !areVotesLate(node, it)));
     return missing;
   }
 

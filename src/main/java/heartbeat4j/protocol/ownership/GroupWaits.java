@@ -111,11 +111,10 @@ final class GroupWaits {
     return electorate.peers().stream()
         .filter(each -> each.isAwaitingVoteTimeout(now) && each.mayBeRunning(now, candidacy.name()))
         .max(Comparator.comparing(PeerOwnershipState::goneAt))
-        .map(
-            dead ->
-                Wait.until(
-                    dead.goneAt(),
-                    subject,
-                    dead.name() + " may still be running resources; the wait for it ends"));
+        .map(dead ->
+            Wait.until(
+                dead.goneAt(),
+                subject,
+                dead.name() + " may still be running resources; the wait for it ends"));
   }
 }

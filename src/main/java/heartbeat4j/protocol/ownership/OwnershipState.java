@@ -224,13 +224,12 @@ public final class OwnershipState {
   public List<String> ineligibilityReasons(Moment now, GroupName group) {
     return candidacies.find(group).stream()
         .flatMap(it -> table.ranking().buildPlacement(now, it.claim()).candidates().stream())
-        .flatMap(
-            it ->
-                it
-                    .ineligibilityReason()
-                    .or(() -> requiredCheckReason(it.node(), group))
-                    .map(reason -> it.node() + " " + reason)
-                    .stream())
+        .flatMap(it ->
+            it
+                .ineligibilityReason()
+                .or(() -> requiredCheckReason(it.node(), group))
+                .map(reason -> it.node() + " " + reason)
+                .stream())
         .toList();
   }
 

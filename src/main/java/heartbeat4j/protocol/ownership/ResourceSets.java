@@ -101,10 +101,9 @@ public final class ResourceSets {
     return electorate
         .onlyPeer()
         .filter(other -> other.peer() == peer && other.hasTwoWayContact())
-        .map(
-            other ->
-                setsMatching(each -> other.stance(now, each.name()).mayBeRunning())
-                    .fromOtherViewpoint());
+        .map(other ->
+            setsMatching(each -> other.stance(now, each.name()).mayBeRunning())
+                .fromOtherViewpoint());
   }
 
   /**

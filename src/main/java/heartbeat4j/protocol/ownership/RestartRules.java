@@ -65,17 +65,15 @@ public final class RestartRules {
     return cleanStops
         .findDependentOwner(now, policy.self())
         .map(it -> it.describeRefusalOf("restart"))
-        .or(
-            () ->
-                electorate.peers().stream()
-                    .flatMap(it -> silentPeerObstacle(now, it).stream())
-                    .findFirst())
-        .or(
-            () ->
-                electorate
-                    .memberChange()
-                    .findOwnerNeedingOwnVote()
-                    .map(RestartRules::describeUnfinishedChange));
+        .or(() ->
+            electorate.peers().stream()
+                .flatMap(it -> silentPeerObstacle(now, it).stream())
+                .findFirst())
+        .or(() ->
+            electorate
+                .memberChange()
+                .findOwnerNeedingOwnVote()
+                .map(RestartRules::describeUnfinishedChange));
   }
 
   /** Whether the restart has to wait for a script, although no group is in transition. */

@@ -227,11 +227,10 @@ public final class VotingOwnership implements OwnershipProtocol {
   @Override
   public List<GroupName> groupsToTakeOverFrom(Peer silent) {
     return candidacies.all().stream()
-        .filter(
-            each ->
-                isMember(silent)
-                    && !isLeaving()
-                    && table.ranking().isNextInLineAfter(now, each.claim(), silent.name()))
+        .filter(each ->
+            isMember(silent)
+                && !isLeaving()
+                && table.ranking().isNextInLineAfter(now, each.claim(), silent.name()))
         .flatMap(each -> each.bundle().groupNames().stream())
         .toList();
   }
@@ -327,12 +326,10 @@ public final class VotingOwnership implements OwnershipProtocol {
   public Optional<String> moveDeferralReason(Holdings scope) {
     return electorate
         .onlyPeer()
-        .flatMap(
-            other ->
-                resourceSets.candidaciesIn(scope).stream()
-                    .flatMap(
-                        it -> table.placementOf(it).moveDeferralReason(now, other.name()).stream())
-                    .findFirst());
+        .flatMap(other ->
+            resourceSets.candidaciesIn(scope).stream()
+                .flatMap(it -> table.placementOf(it).moveDeferralReason(now, other.name()).stream())
+                .findFirst());
   }
 
   @Override

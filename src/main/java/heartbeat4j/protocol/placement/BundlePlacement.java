@@ -89,11 +89,10 @@ public class BundlePlacement implements PlacementAdvisor {
   }
 
   private boolean areEnabledGroupsRunning() {
-    return claim.isRunningExcept(
-        it ->
-            claim.bundle().isNodeExcludedFromGroup(electorate.self(), it)
-                || voting.adminRules().isDisabled(it)
-                || voting.adminRules().mustStopForRequiredCheck(it));
+    return claim.isRunningExcept(it ->
+        claim.bundle().isNodeExcludedFromGroup(electorate.self(), it)
+            || voting.adminRules().isDisabled(it)
+            || voting.adminRules().mustStopForRequiredCheck(it));
   }
 
   @Override
@@ -229,11 +228,10 @@ public class BundlePlacement implements PlacementAdvisor {
     return ranking
         .pendingHandover(claim)
         .map(it -> new Status.Wanted(it.to(), "a handover is in progress"))
-        .or(
-            () ->
-                ranking
-                    .chooseOwner(now, claim, preemption::noFailbackReason)
-                    .map(Placement.Verdict::toWanted));
+        .or(() ->
+            ranking
+                .chooseOwner(now, claim, preemption::noFailbackReason)
+                .map(Placement.Verdict::toWanted));
   }
 
   public List<String> nameFailedChecks() {

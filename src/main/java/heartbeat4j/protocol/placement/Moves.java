@@ -300,9 +300,8 @@ public final class Moves {
     Optional<Handover> handover =
         sets.stream()
             .map(Candidacy::claim)
-            .flatMap(
-                set ->
-                    set.handover().filter(it -> electorate.mayHaveOtherLine(it.to(), set)).stream())
+            .flatMap(set ->
+                set.handover().filter(it -> electorate.mayHaveOtherLine(it.to(), set)).stream())
             .findFirst();
     if (handover.isEmpty()) {
       return false;

@@ -94,11 +94,10 @@ public record Placement(List<Candidate> candidates) {
             .orElse(HealthPenalty.UNHEALTHY);
     return candidates.stream()
         .takeWhile(candidate -> !candidate.node().equals(owner))
-        .filter(
-            candidate ->
-                candidate.isEligible()
-                    && candidate.penalty() < HealthPenalty.UNHEALTHY
-                    && candidate.penalty() <= ownerPenalty)
+        .filter(candidate ->
+            candidate.isEligible()
+                && candidate.penalty() < HealthPenalty.UNHEALTHY
+                && candidate.penalty() <= ownerPenalty)
         .map(Candidate::node)
         .findFirst();
   }
@@ -113,11 +112,10 @@ public record Placement(List<Candidate> candidates) {
       List<NodeName> order, Function<NodeName, Optional<String>> reasonToStay) {
     return prevailingOwner()
         .map(owner -> verdictForOwner(owner, reasonToStay))
-        .or(
-            () ->
-                eligibleNodes(order)
-                    .findFirst()
-                    .map(node -> new Verdict(node, Rule.UNOWNED, placementReason(node))));
+        .or(() ->
+            eligibleNodes(order)
+                .findFirst()
+                .map(node -> new Verdict(node, Rule.UNOWNED, placementReason(node))));
   }
 
   private Verdict verdictForOwner(
@@ -135,12 +133,11 @@ public record Placement(List<Candidate> candidates) {
     return reasonToStay
         .apply(owner)
         .map(reason -> new Verdict(owner, Rule.STAYS, reason))
-        .orElseGet(
-            () ->
-                new Verdict(
-                    first,
-                    Rule.FAILS_BACK,
-                    "auto_failback on: preferred node %s is available again".formatted(first)));
+        .orElseGet(() ->
+            new Verdict(
+                first,
+                Rule.FAILS_BACK,
+                "auto_failback on: preferred node %s is available again".formatted(first)));
   }
 
   private String placementReason(NodeName node) {

@@ -154,11 +154,10 @@ public final class Preemption {
     Optional<Move> move =
         findNodeForFailedService(now, advantage)
             .map(other -> evaluateFailedServiceMove(now, other))
-            .or(
-                () ->
-                    advantage > toleratedAdvantage
-                        ? evaluateHealthMove(now, advantage)
-                        : evaluateFailback(now));
+            .or(() ->
+                advantage > toleratedAdvantage
+                    ? evaluateHealthMove(now, advantage)
+                    : evaluateFailback(now));
     if (deferralReason.isEmpty() && move.isPresent() && !now.hasReached(retryAt)) {
       deferralReason = "its last stop failed";
     }
@@ -253,11 +252,8 @@ public final class Preemption {
             .or(() -> outdatedTargetReason(to))
             .or(() -> findReasonTargetCannotStart(now, to))
             .or(() -> findReasonStartWouldBeDelayed(now))
-            .or(
-                () ->
-                    manualPlacement.isExpired()
-                        ? Optional.empty()
-                        : failbackDeferralReason(now, to))
+            .or(() ->
+                manualPlacement.isExpired() ? Optional.empty() : failbackDeferralReason(now, to))
             .orElse("");
     return Optional.of(
         new Move(

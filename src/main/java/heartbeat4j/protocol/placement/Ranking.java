@@ -150,10 +150,9 @@ public record Ranking(Electorate electorate, Eligibility eligibility) {
   boolean isBetterNodeRequesting(Moment now, ClaimState claim) {
     List<NodeName> order = priorityOrder(claim);
     return higherPriorityNodes(order).stream()
-        .anyMatch(
-            node ->
-                eligibility.isEligible(now, node, claim)
-                    && electorate.peer(node).stance(now, claim.name()) == Stance.ASKING);
+        .anyMatch(node ->
+            eligibility.isEligible(now, node, claim)
+                && electorate.peer(node).stance(now, claim.name()) == Stance.ASKING);
   }
 
   Optional<NodeName> bestEligiblePeer(Moment now, ClaimState claim) {

@@ -170,10 +170,8 @@ public final class Planner {
   private static boolean hasDisabledResource(Optional<Status> status, GroupName group) {
     return status.stream()
         .flatMap(it -> it.admin().settings().stream())
-        .anyMatch(
-            it ->
-                it.kind().is(SettingKind.DISABLED)
-                    && it.target().equals(Optional.of(group.text())));
+        .anyMatch(it ->
+            it.kind().is(SettingKind.DISABLED) && it.target().equals(Optional.of(group.text())));
   }
 
   private static Effect classifyEffect(
@@ -194,16 +192,15 @@ public final class Planner {
   private static List<Outcome> withAlternativeOwners(
       List<Outcome> outcomes, Map<GroupName, NodeName> locations) {
     return outcomes.stream()
-        .map(
-            it ->
-                new Outcome(
-                    it.group(),
-                    it.effect(),
-                    it.from(),
-                    it.to(),
-                    it.reason(),
-                    Optional.ofNullable(locations.get(it.group()))
-                        .filter(node -> !it.to().equals(Optional.of(node)))))
+        .map(it ->
+            new Outcome(
+                it.group(),
+                it.effect(),
+                it.from(),
+                it.to(),
+                it.reason(),
+                Optional.ofNullable(locations.get(it.group()))
+                    .filter(node -> !it.to().equals(Optional.of(node)))))
         .toList();
   }
 }

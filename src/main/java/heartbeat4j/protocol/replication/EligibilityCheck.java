@@ -80,12 +80,11 @@ final class EligibilityCheck {
             .register()
             .chosen()
             .map(ReplicationRecord::primary)
-            .filter(
-                it ->
-                    !starting
-                        && peers.runsAsPrimary(it)
-                        && !peers.isDead(it)
-                        && !peers.isUnhealthy(it));
+            .filter(it ->
+                !starting
+                    && peers.runsAsPrimary(it)
+                    && !peers.isDead(it)
+                    && !peers.isUnhealthy(it));
     if (primary.isPresent()) {
       return state.readiness().findObstacleToMoveFrom(peers.readinessOf(primary.get()));
     }

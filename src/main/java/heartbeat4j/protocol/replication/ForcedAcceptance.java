@@ -113,11 +113,10 @@ final class ForcedAcceptance {
         .register()
         .newestShown()
         .filter(it -> it.names(member) && !it.names(context.self()))
-        .map(
-            _ ->
-                ("%s is online, and the newest known record says that it has all commits; run this"
-                        + " command there, or stop heartbeat there if its data is unusable")
-                    .formatted(member));
+        .map(_ ->
+            ("%s is online, and the newest known record says that it has all commits; run this"
+                    + " command there, or stop heartbeat there if its data is unusable")
+                .formatted(member));
   }
 
   private void end(Result result, String text) {

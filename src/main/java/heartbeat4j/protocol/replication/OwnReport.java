@@ -197,13 +197,12 @@ final class OwnReport {
         .server()
         .latest()
         .filter(it -> it.state().data() == Data.REPLICA && !it.state().origin().replaced())
-        .filter(
-            it ->
-                it.expected()
-                    .record()
-                    .filter(record -> record.lineage().number() == context.peers().floorLineage())
-                    .filter(record -> it.findDefect(context.self(), record).isEmpty())
-                    .isPresent())
+        .filter(it ->
+            it.expected()
+                .record()
+                .filter(record -> record.lineage().number() == context.peers().floorLineage())
+                .filter(record -> it.findDefect(context.self(), record).isEmpty())
+                .isPresent())
         .map(it -> it.state().secured())
         .orElse(LogPosition.NONE);
   }

@@ -230,10 +230,9 @@ final class PrimarySupervisor {
         .filter(it -> Math.min(it.sent(), it.flushed()) >= previousLogEnd)
         .map(DatabaseState.Session::node)
         .filter(it -> isPermitted(record, it) && !except.equals(Optional.of(it)))
-        .filter(
-            it ->
-                !context.settings().alone()
-                    || !context.peers().readinessOf(it).has(UnmetCondition.Kind.REPLAY_STALLED))
+        .filter(it ->
+            !context.settings().alone()
+                || !context.peers().readinessOf(it).has(UnmetCondition.Kind.REPLAY_STALLED))
         .min(
             Comparator.comparing((NodeName it) -> !context.peers().isReporting(it))
                 .thenComparing(it -> !isReady(it))
@@ -276,11 +275,10 @@ final class PrimarySupervisor {
     }
     positionDueAt = now.plus(POSITION_INTERVAL);
     String address = moved ? state.address() : record.address();
-    propose(
-        base ->
-            base.primary().equals(context.self())
-                ? base.withAddress(address).withPosition(context.peers().floorOf(base))
-                : base);
+    propose(base ->
+        base.primary().equals(context.self())
+            ? base.withAddress(address).withPosition(context.peers().floorOf(base))
+            : base);
   }
 
   private void propose(RecordChange change) {

@@ -34,11 +34,10 @@ final class ReplicaCopy implements RequestTask {
     return entry
         .get()
         .result()
-        .flatMap(
-            it ->
-                isSameLineage(it)
-                    ? Ending.succeeded(remark)
-                    : Ending.failed("a loss was accepted during the copy; copy again"));
+        .flatMap(it ->
+            isSameLineage(it)
+                ? Ending.succeeded(remark)
+                : Ending.failed("a loss was accepted during the copy; copy again"));
   }
 
   private Optional<String> findRefusal() {

@@ -245,11 +245,10 @@ public final class Replication {
     register
         .chosen()
         .filter(it -> !before.equals(Optional.of(it)))
-        .ifPresent(
-            record -> {
-              context.peers().raiseFloor(record.lineage().number(), record.position());
-              context.server().inspectAgain();
-            });
+        .ifPresent(record -> {
+          context.peers().raiseFloor(record.lineage().number(), record.position());
+          context.server().inspectAgain();
+        });
   }
 
   private void trackIncompleteMembers(Moment now) {
@@ -360,9 +359,8 @@ public final class Replication {
     Optional<ReplicationRecord> record = context.register().chosen();
     PeerReports peers = context.peers();
     return record
-        .map(
-            it ->
-                new ServerInspection.Expectation(record, peers.floorOf(it), peers.positionsIn(it)))
+        .map(it ->
+            new ServerInspection.Expectation(record, peers.floorOf(it), peers.positionsIn(it)))
         .orElse(ServerInspection.Expectation.NONE);
   }
 

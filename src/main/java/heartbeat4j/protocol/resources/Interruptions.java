@@ -28,10 +28,9 @@ record Interruptions(
     }
     return runners.stream()
         .filter(runner -> runner.isWanted() && !postponesStops(runner))
-        .flatMap(
-            runner ->
-                activeMembers(runner)
-                    .filter(it -> isNamed(it, loaded.groups()) && isInterrupted(it, runner)))
+        .flatMap(runner ->
+            activeMembers(runner)
+                .filter(it -> isNamed(it, loaded.groups()) && isInterrupted(it, runner)))
         .findFirst();
   }
 

@@ -187,9 +187,8 @@ public final class MissedChanges {
         caughtUpChange()
             .map(NewerChange::summary)
             .map(it -> comparison.summarize(it.id(), it.earlier(), it.files().keySet()))
-            .or(
-                () ->
-                    applied().map(it -> comparison.summarize(it.id(), it.earlier(), it.copied())));
+            .or(() ->
+                applied().map(it -> comparison.summarize(it.id(), it.earlier(), it.copied())));
   }
 
   private Optional<NewerChange> findNewestLackedChange(ChangeComparison comparison) {
@@ -197,10 +196,8 @@ public final class MissedChanges {
     return summaries.entrySet().stream()
         .filter(it -> lacks(it.getValue()))
         .filter(it -> summaries.values().stream().noneMatch(s -> s.supersedes(it.getValue().id())))
-        .map(
-            it ->
-                new NewerChange(
-                    base, it.getKey(), it.getValue(), comparison.matches(it.getValue())))
+        .map(it ->
+            new NewerChange(base, it.getKey(), it.getValue(), comparison.matches(it.getValue())))
         .filter(it -> it.summary().supersedes(base) || !it.caughtUp())
         .min(
             Comparator.comparing((NewerChange it) -> !it.summary().supersedes(base))

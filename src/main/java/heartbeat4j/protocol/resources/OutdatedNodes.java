@@ -50,10 +50,9 @@ public record OutdatedNodes(SortedMap<NodeName, Entry> nodes) {
   /** A sentence without a full stop; empty unless the node is outdated. */
   public Optional<String> describe(NodeName node) {
     return Optional.ofNullable(nodes.get(node))
-        .map(
-            entry ->
-                "node %s is outdated: it has missed a change that was applied on %s%s"
-                    .formatted(node, entry.newer(), describeBarred(entry.barred())));
+        .map(entry ->
+            "node %s is outdated: it has missed a change that was applied on %s%s"
+                .formatted(node, entry.newer(), describeBarred(entry.barred())));
   }
 
   private static String describeBarred(SortedSet<GroupName> groups) {

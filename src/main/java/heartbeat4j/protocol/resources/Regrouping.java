@@ -225,10 +225,9 @@ final class Regrouping {
   /** Why the group, or the rest of its line, is not started, as a sentence. */
   Optional<String> heldBackReason(GroupName group) {
     return Optional.ofNullable(heldBack.get(group))
-        .or(
-            () ->
-                Optional.ofNullable(firstDisabled.get(group))
-                    .map("%s is disabled, so the line ends before it"::formatted));
+        .or(() ->
+            Optional.ofNullable(firstDisabled.get(group))
+                .map("%s is disabled, so the line ends before it"::formatted));
   }
 
   /** Counts the changes to haresources and to the nodes of a group. */
@@ -569,10 +568,9 @@ final class Regrouping {
   private void recordLeavingResource(GroupName from, Resource resource) {
     leavingResources.add(ResourceIdentity.of(resource).name());
     destinationOf(from, resource)
-        .ifPresent(
-            to ->
-                pendingMoves
-                    .computeIfAbsent(to, _ -> new ArrayList<>())
-                    .add(new PendingMove(from, resource)));
+        .ifPresent(to ->
+            pendingMoves
+                .computeIfAbsent(to, _ -> new ArrayList<>())
+                .add(new PendingMove(from, resource)));
   }
 }

@@ -177,12 +177,11 @@ final class ResourceRecords {
 
   /** Releases every resource of the group except these. */
   void releaseAllExcept(GroupName group, List<Resource> kept) {
-    records.forEach(
-        (key, record) -> {
-          if (record.isUsedBy(group) && kept.stream().map(Resource::key).noneMatch(key::equals)) {
-            record.release(group);
-          }
-        });
+    records.forEach((key, record) -> {
+      if (record.isUsedBy(group) && kept.stream().map(Resource::key).noneMatch(key::equals)) {
+        record.release(group);
+      }
+    });
   }
 
   /** The group's possibly active resources with an unknown status, least recently asked first. */

@@ -380,10 +380,8 @@ public final class ResourceTable implements LocalResources {
   public void evaluate(Moment now) {
     sharedRestarts.evaluate();
     runners.values().stream()
-        .filter(
-            runner ->
-                !regrouping.hasIncomingResources(runner.group().name())
-                    || runner.mayHoldResources())
+        .filter(runner ->
+            !regrouping.hasIncomingResources(runner.group().name()) || runner.mayHoldResources())
         .forEach(runner -> runner.evaluate(now));
     finishSkippedStops(now);
     // A stop may just have begun. Hold back the groups that share its address now, because
@@ -668,11 +666,10 @@ public final class ResourceTable implements LocalResources {
   /** Whether a group of these resource sets runs or is starting here, and is not blocked. */
   public boolean isAnyRunning(Holdings scope) {
     return runners.values().stream()
-        .anyMatch(
-            r ->
-                isInResourceSets(r, scope)
-                    && r.mayBeRunningOrIsProbing()
-                    && r.state() != GroupState.BLOCKED);
+        .anyMatch(r ->
+            isInResourceSets(r, scope)
+                && r.mayBeRunningOrIsProbing()
+                && r.state() != GroupState.BLOCKED);
   }
 
   /** A group of these resource sets that failed to stop. */
@@ -721,9 +718,8 @@ public final class ResourceTable implements LocalResources {
   public boolean hasStartedAllSinceAcquired(GroupName name) {
     return findRunner(name)
         .filter(GroupRunner::hasStartedAllSinceAcquired)
-        .filter(
-            it ->
-                !regrouping.isInProgress() || !interruptions(policy.get().groups()).isPendingIn(it))
+        .filter(it ->
+            !regrouping.isInProgress() || !interruptions(policy.get().groups()).isPendingIn(it))
         .isPresent();
   }
 
@@ -796,12 +792,8 @@ public final class ResourceTable implements LocalResources {
   /** The groups for which failed monitors make this node unhealthy, each with the reason. */
   SortedMap<GroupName, String> monitorFailures() {
     SortedMap<GroupName, String> monitorFailures = new TreeMap<>();
-    runners.forEach(
-        (name, runner) ->
-            runner
-                .monitors()
-                .unhealthyReason()
-                .ifPresent(reason -> monitorFailures.put(name, reason)));
+    runners.forEach((name, runner) ->
+        runner.monitors().unhealthyReason().ifPresent(reason -> monitorFailures.put(name, reason)));
     return monitorFailures;
   }
 
@@ -848,9 +840,8 @@ public final class ResourceTable implements LocalResources {
     return regrouping
         .heldBackReason(view.name())
         .filter(_ -> runner.isWanted())
-        .map(
-            reason ->
-                view.withReason(runner.mayBeRunning() ? view.reason() + "; " + reason : reason))
+        .map(reason ->
+            view.withReason(runner.mayBeRunning() ? view.reason() + "; " + reason : reason))
         .orElse(view);
   }
 }

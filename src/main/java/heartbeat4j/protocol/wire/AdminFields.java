@@ -67,17 +67,16 @@ final class AdminFields {
 
   static Optional<AdminReport> read(FieldMap map) {
     return map.optionalText("h4j_admin")
-        .map(
-            digest ->
-                new AdminReport(
-                    digest,
-                    map.optionalText("h4j_details"),
-                    readSettings(map),
-                    readHistory(map),
-                    readChecksums(map, "h4j_unprobed"),
-                    readChecksums(map, "h4j_probing"),
-                    readProbedPeers(map),
-                    readGroupStates(map)));
+        .map(digest ->
+            new AdminReport(
+                digest,
+                map.optionalText("h4j_details"),
+                readSettings(map),
+                readHistory(map),
+                readChecksums(map, "h4j_unprobed"),
+                readChecksums(map, "h4j_probing"),
+                readProbedPeers(map),
+                readGroupStates(map)));
   }
 
   private static List<AdminSetting> readSettings(FieldMap map) {

@@ -50,14 +50,13 @@ final class ConfigDigestFields {
     }
     digest
         .held()
-        .ifPresent(
-            held -> {
-              fields.add(Field.text("h4j_runs", String.join(" ", held.runs())));
-              fields.add(Field.text("h4j_wants", String.join(" ", held.wants())));
-              fields.add(Field.text("h4j_lines", String.join(" ", held.lines())));
-              fields.add(Field.text("h4j_names", String.join(" ", held.groups())));
-              writeDependencies(held.dependencies(), fields);
-            });
+        .ifPresent(held -> {
+          fields.add(Field.text("h4j_runs", String.join(" ", held.runs())));
+          fields.add(Field.text("h4j_wants", String.join(" ", held.wants())));
+          fields.add(Field.text("h4j_lines", String.join(" ", held.lines())));
+          fields.add(Field.text("h4j_names", String.join(" ", held.groups())));
+          writeDependencies(held.dependencies(), fields);
+        });
   }
 
   private static void writeDependencies(Dependencies dependencies, List<Field> fields) {

@@ -64,9 +64,8 @@ final class HealthFields {
     StringBuilder text = new StringBuilder(formatPoints(points.others()));
     points
         .named()
-        .forEach(
-            (group, penalty) ->
-                text.append(' ').append(group).append(' ').append(formatPoints(penalty)));
+        .forEach((group, penalty) ->
+            text.append(' ').append(group).append(' ').append(formatPoints(penalty)));
     return text.toString();
   }
 

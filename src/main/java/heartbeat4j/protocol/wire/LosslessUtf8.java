@@ -53,14 +53,13 @@ final class LosslessUtf8 {
     }
     ByteBuilder bytes = new ByteBuilder(text.length());
     text.codePoints()
-        .forEach(
-            c -> {
-              if (isEscape(c)) {
-                bytes.add((byte) c);
-              } else {
-                bytes.add(Character.toString(c).getBytes(StandardCharsets.UTF_8));
-              }
-            });
+        .forEach(c -> {
+          if (isEscape(c)) {
+            bytes.add((byte) c);
+          } else {
+            bytes.add(Character.toString(c).getBytes(StandardCharsets.UTF_8));
+          }
+        });
     return bytes.toByteArray();
   }
 

@@ -66,11 +66,10 @@ final class MemberFields {
     Optional<String> change = map.optionalText(CHANGE);
     Optional<MemberReport> report =
         map.parseCached(LIST_PARSER, members.get())
-            .flatMap(
-                list ->
-                    change.isEmpty()
-                        ? Optional.of(MemberReport.settled(list))
-                        : parseMemberChange(list, List.of(change.get().split(" ", -1))));
+            .flatMap(list ->
+                change.isEmpty()
+                    ? Optional.of(MemberReport.settled(list))
+                    : parseMemberChange(list, List.of(change.get().split(" ", -1))));
     if (report.isEmpty()) {
       map.recordError(MEMBERS + " or " + CHANGE + " is malformed");
     }

@@ -198,13 +198,12 @@ final class OwnershipFields {
     }
     Duration remaining = manual ? Duration.ofMillis(parseHex(moved.substring(1))) : Duration.ZERO;
     return parseStance(tokens.get(1))
-        .map(
-            stance ->
-                new OwnershipReport.Entry(
-                    new GroupName(tokens.get(0)),
-                    stance,
-                    parseNode(vote),
-                    parseNode(to).map(n -> new OwnershipReport.Handover(n, manual, remaining))));
+        .map(stance ->
+            new OwnershipReport.Entry(
+                new GroupName(tokens.get(0)),
+                stance,
+                parseNode(vote),
+                parseNode(to).map(n -> new OwnershipReport.Handover(n, manual, remaining))));
   }
 
   static Optional<Stance> parseStance(String token) {

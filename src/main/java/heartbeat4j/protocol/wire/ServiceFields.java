@@ -157,10 +157,9 @@ final class ServiceFields {
       return Optional.empty();
     }
     return map.parseCached(CONDITIONS_PARSER, tokens[2])
-        .map(
-            groups ->
-                new ServiceReport(
-                    tokens[0], tokens[1], groups, scripts, problem, failures, unanswered));
+        .map(groups ->
+            new ServiceReport(
+                tokens[0], tokens[1], groups, scripts, problem, failures, unanswered));
   }
 
   private static Optional<List<GroupCondition>> parseConditions(String text) {

@@ -101,10 +101,8 @@ public final class SettingCommands {
       }
       warnings(status).forEach(it -> err.println("ha: " + it));
       List<String> missing = status.admin().unconfirmed();
-      missing.forEach(
-          it ->
-              err.println(
-                  "ha: node %s has not confirmed the setting; check the links".formatted(it)));
+      missing.forEach(it ->
+          err.println("ha: node %s has not confirmed the setting; check the links".formatted(it)));
       return missing.isEmpty() ? ExitCode.OK : ExitCode.DEGRADED;
     }
 
@@ -215,11 +213,10 @@ public final class SettingCommands {
       return status ->
           moved
               .firstPendingGroup(status)
-              .or(
-                  () ->
-                      status.groups().stream()
-                          .filter(it -> status.admin().transitionState(it.name(), name).isPresent())
-                          .findFirst());
+              .or(() ->
+                  status.groups().stream()
+                      .filter(it -> status.admin().transitionState(it.name(), name).isPresent())
+                      .findFirst());
     }
 
     @Override

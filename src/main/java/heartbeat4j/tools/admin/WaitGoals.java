@@ -47,11 +47,10 @@ public final class WaitGoals {
     return status ->
         status.groups().stream()
             .filter(it -> groups.contains(it.name()))
-            .filter(
-                it ->
-                    !status.isDisabled(it)
-                        || isInTransition(status, it)
-                        || !deadOwners(status, it).isEmpty())
+            .filter(it ->
+                !status.isDisabled(it)
+                    || isInTransition(status, it)
+                    || !deadOwners(status, it).isEmpty())
             .findFirst();
   }
 

@@ -39,11 +39,10 @@ record ConfigComparison(
     List<NodeChecks.Tracked> tracked =
         proposed.health().watches().stream()
             .filter(this::isChanged)
-            .map(
-                it ->
-                    new NodeChecks.Tracked(
-                        it.check().name().text(),
-                        it.check().groups().stream().map(this::loadedNameOf).toList()))
+            .map(it ->
+                new NodeChecks.Tracked(
+                    it.check().name().text(),
+                    it.check().groups().stream().map(this::loadedNameOf).toList()))
             .toList();
     return new NodeChecks.Changes(loaded.map(_ -> added), monitored, tracked);
   }

@@ -131,10 +131,8 @@ public record DaemonView(
   private static Database toDatabase(StatusDocument status, DatabaseStatus database) {
     List<StatusProblem> problems =
         status.problems().stream()
-            .filter(
-                it ->
-                    REPLICATION_PROBLEMS.contains(it.code())
-                        && it.subject().equals(database.group()))
+            .filter(it ->
+                REPLICATION_PROBLEMS.contains(it.code()) && it.subject().equals(database.group()))
             .toList();
     return new Database(
         database.name(),
@@ -166,13 +164,12 @@ public record DaemonView(
             .map(Finding::text)
             .toList();
     return group.resources().stream()
-        .flatMap(
-            resource ->
-                status.checks().stream()
-                    .filter(it -> it.isMonitorOf(group.name(), resource.text()))
-                    .max(Comparator.comparingInt(it -> it.name().length()))
-                    .stream()
-                    .map(it -> toResult(group.name(), resource, it, restarts)));
+        .flatMap(resource ->
+            status.checks().stream()
+                .filter(it -> it.isMonitorOf(group.name(), resource.text()))
+                .max(Comparator.comparingInt(it -> it.name().length()))
+                .stream()
+                .map(it -> toResult(group.name(), resource, it, restarts)));
   }
 
   /** A restart sets the state to passing, and keeps the failed result until the next check. */

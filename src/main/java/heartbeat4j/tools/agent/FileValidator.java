@@ -34,15 +34,14 @@ record FileValidator(Path directory, DaemonEndpoint daemon) {
     }
     List<String> missing = findMissing(changed.policy(), files);
     Optional<PlanInput> running = queryDaemon();
-    running.ifPresent(
-        input -> {
-          Policy policy = input.snapshot().policy();
-          ConfigReader.findReloadError(directory, files.result(), policy)
-              .ifPresent(it -> errors.add(it.toString()));
-          input.startup().reloadRefusal(changed, input.watchdogOpen()).ifPresent(errors::add);
-          warnings.addAll(input.startup().restartRequiredWarnings(changed));
-          missing.removeAll(findMissing(policy, files));
-        });
+    running.ifPresent(input -> {
+      Policy policy = input.snapshot().policy();
+      ConfigReader.findReloadError(directory, files.result(), policy)
+          .ifPresent(it -> errors.add(it.toString()));
+      input.startup().reloadRefusal(changed, input.watchdogOpen()).ifPresent(errors::add);
+      warnings.addAll(input.startup().restartRequiredWarnings(changed));
+      missing.removeAll(findMissing(policy, files));
+    });
     return new NodeFiles.Validation(
         errors,
         warnings,

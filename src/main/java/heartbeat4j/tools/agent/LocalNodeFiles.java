@@ -235,13 +235,11 @@ public final class LocalNodeFiles implements NodeFiles, Closeable {
   public void install(Map<String, NodeFile> expected, Map<String, NodeFile> files) {
     Map<String, NodeFile> changed = changedOf(files);
     Map<String, NodeFile> present = read(List.copyOf(changed.keySet()));
-    present.forEach(
-        (name, file) -> {
-          if (!file.text().equals(expected.getOrDefault(name, NodeFile.MISSING).text())) {
-            throw new NodeException(
-                name + " was edited while this command ran; run the command again");
-          }
-        });
+    present.forEach((name, file) -> {
+      if (!file.text().equals(expected.getOrDefault(name, NodeFile.MISSING).text())) {
+        throw new NodeException(name + " was edited while this command ran; run the command again");
+      }
+    });
     present.values().removeIf(it -> !it.exists());
     if (!present.isEmpty()) {
       backUp(present);

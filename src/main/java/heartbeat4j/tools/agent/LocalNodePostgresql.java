@@ -114,11 +114,10 @@ public final class LocalNodePostgresql implements NodePostgresql, Closeable {
     return files.media().stream()
         .filter(it -> it.link().isPresent() && !(it instanceof MediumConfig.Serial))
         .findFirst()
-        .flatMap(
-            it ->
-                find.apply(
-                    it.link().orElseThrow().text(),
-                    it instanceof MediumConfig.Ucast6 || it instanceof MediumConfig.Mcast6));
+        .flatMap(it ->
+            find.apply(
+                it.link().orElseThrow().text(),
+                it instanceof MediumConfig.Ucast6 || it instanceof MediumConfig.Mcast6));
   }
 
   static Map<String, NodeFile> toNodeFiles(Map<String, SharedFiles.ConfigFile> found) {

@@ -76,11 +76,10 @@ public final class LocalNodeSettings implements NodeSettings {
   @Override
   public void installShared(String database, Map<String, NodeFile> files, Managed managed) {
     Map<String, Optional<ConfigFile>> wanted = new TreeMap<>();
-    files.forEach(
-        (name, file) ->
-            wanted.put(
-                name,
-                Optional.of(new ConfigFile(file.text(), file.mode())).filter(_ -> file.exists())));
+    files.forEach((name, file) ->
+        wanted.put(
+            name,
+            Optional.of(new ConfigFile(file.text(), file.mode())).filter(_ -> file.exists())));
     run(database, it -> it.install(wanted));
     if (managed.primaryRestarts()) {
       run(database, SettingsChange::dropInheritedLimits);

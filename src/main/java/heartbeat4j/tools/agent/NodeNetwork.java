@@ -40,15 +40,12 @@ public record NodeNetwork(String name, List<Address> addresses) {
     return new NodeNetwork(
         ConfigText.lowerCase(host.nodeName()),
         host.addresses().stream()
-            .filter(
-                it ->
-                    !it.loopback()
-                        && !(it.address() instanceof Inet6Address
-                            && it.address().isLinkLocalAddress()))
+            .filter(it ->
+                !it.loopback()
+                    && !(it.address() instanceof Inet6Address && it.address().isLinkLocalAddress()))
             .sorted(Comparator.comparing(it -> !it.first()))
-            .map(
-                it ->
-                    new Address(it.networkInterface(), it.address().getHostAddress(), it.prefix()))
+            .map(it ->
+                new Address(it.networkInterface(), it.address().getHostAddress(), it.prefix()))
             .toList());
   }
 

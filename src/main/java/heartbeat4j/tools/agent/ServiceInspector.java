@@ -159,11 +159,8 @@ record ServiceInspector(RuntimePaths paths, HostFacts host, Systemctl systemctl)
       Resource resource, Optional<String> path, Optional<Unit> unit) {
     String name = ShellWords.join(List.of(resource.script()));
     return path.filter(_ -> unit.map(Unit::isGenerated).orElse(true))
-        .map(
-            _ ->
-                unit.isPresent()
-                    ? "systemctl disable " + name
-                    : "update-rc.d " + name + " disable");
+        .map(_ ->
+            unit.isPresent() ? "systemctl disable " + name : "update-rc.d " + name + " disable");
   }
 
   private static String formatRemedy(List<String> explanations, List<String> commands) {

@@ -51,12 +51,11 @@ public final class ApplyCommand extends ClusterCommand {
             Mode.PROPAGATE, propagate,
             Mode.SKIP_OFFLINE, skipOffline,
             Mode.UNDO, undo)
-        .forEach(
-            (mode, given) -> {
-              if (given) {
-                modes.add(mode);
-              }
-            });
+        .forEach((mode, given) -> {
+          if (given) {
+            modes.add(mode);
+          }
+        });
     new ConfigDistribution(coordinator, modes).run();
   }
 }

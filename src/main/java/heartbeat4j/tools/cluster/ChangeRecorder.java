@@ -55,15 +55,14 @@ final class ChangeRecorder {
         .filter(it -> !it.lastChange().equals(Optional.of(change)))
         .filter(it -> !staysOutdated(it))
         .sorted(Comparator.comparing(it -> !coordinator.isSource(it)))
-        .forEach(
-            it ->
-                records.put(
-                    it,
-                    new AppliedFiles(
-                        change,
-                        filesAfter(it),
-                        undo ? Map.of() : filesBefore(it),
-                        replacedChecksums(it))));
+        .forEach(it ->
+            records.put(
+                it,
+                new AppliedFiles(
+                    change,
+                    filesAfter(it),
+                    undo ? Map.of() : filesBefore(it),
+                    replacedChecksums(it))));
   }
 
   /** {@code ha_propagate} copies too little to bring a node up to date. */
@@ -94,23 +93,21 @@ final class ChangeRecorder {
   /** Whether the node gets files that this change does not explain. */
   private static boolean departs(ClusterNode node, Change change) {
     return node.applied
-        .filter(
-            it ->
-                it.change().equals(change)
-                    ? !areSame(it.files(), filesAfter(node))
-                    : !change.earlier().contains(it.change().id()))
+        .filter(it ->
+            it.change().equals(change)
+                ? !areSame(it.files(), filesAfter(node))
+                : !change.earlier().contains(it.change().id()))
         .isPresent();
   }
 
   /** Ignores the owners, which a generated file does not name. */
   private static boolean areSame(Map<String, NodeFile> one, Map<String, NodeFile> other) {
     return other.entrySet().stream()
-        .allMatch(
-            it -> {
-              NodeFile file = one.getOrDefault(it.getKey(), NodeFile.MISSING);
-              return file.text().equals(it.getValue().text())
-                  && file.mode().equals(it.getValue().mode());
-            });
+        .allMatch(it -> {
+          NodeFile file = one.getOrDefault(it.getKey(), NodeFile.MISSING);
+          return file.text().equals(it.getValue().text())
+              && file.mode().equals(it.getValue().mode());
+        });
   }
 
   private Change newChange(boolean undo) {
@@ -165,12 +162,11 @@ final class ChangeRecorder {
   }
 
   void store() {
-    records.forEach(
-        (node, record) -> {
-          replaced.put(node, node.applied);
-          node.files.remember(Optional.of(record));
-          node.applied = Optional.of(record);
-        });
+    records.forEach((node, record) -> {
+      replaced.put(node, node.applied);
+      node.files.remember(Optional.of(record));
+      node.applied = Optional.of(record);
+    });
   }
 
   /** Takes back what {@link #store} has done on the node. */

@@ -54,13 +54,12 @@ record ChangeReview(Coordinator coordinator, List<ClusterNode> nodes) {
       node.applied
           .get()
           .files()
-          .forEach(
-              (name, file) -> {
-                if (node.wanted.containsKey(name)) {
-                  orphanedGroups(node, name, file.text())
-                      .forEach(it -> risks.add(describeOrphan(name, it)));
-                }
-              });
+          .forEach((name, file) -> {
+            if (node.wanted.containsKey(name)) {
+              orphanedGroups(node, name, file.text())
+                  .forEach(it -> risks.add(describeOrphan(name, it)));
+            }
+          });
     }
     return risks;
   }
@@ -74,10 +73,9 @@ record ChangeReview(Coordinator coordinator, List<ClusterNode> nodes) {
     return peer.changedFiles().stream()
         .filter(it -> peer.present.get(it).exists())
         .filter(it -> !peer.presentText(it).equals(peer.wanted.get(it).text()))
-        .filter(
-            it ->
-                !coordinator.holdsEdit(source())
-                    || !peer.presentText(it).equals(source().presentText(it)))
+        .filter(it ->
+            !coordinator.holdsEdit(source())
+                || !peer.presentText(it).equals(source().presentText(it)))
         .toList();
   }
 

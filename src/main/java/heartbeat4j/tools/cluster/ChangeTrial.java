@@ -55,13 +55,10 @@ final class ChangeTrial {
         .limit(1)
         .flatMap(List::stream)
         .filter(added -> StartCheck.isServiceOrStorage(added.resource()))
-        .filter(
-            added ->
-                lists.stream()
-                    .allMatch(
-                        it ->
-                            it.stream()
-                                .anyMatch(other -> other.resource().equals(added.resource()))))
+        .filter(added ->
+            lists.stream()
+                .allMatch(
+                    it -> it.stream().anyMatch(other -> other.resource().equals(added.resource()))))
         .toList();
   }
 
@@ -125,16 +122,13 @@ final class ChangeTrial {
   /** The monitors that must pass after the reload, each as its owner describes it if it can. */
   List<NodeChecks.Monitored> touchedMonitors() {
     Map<List<String>, NodeChecks.Monitored> monitors = new LinkedHashMap<>();
-    changes.forEach(
-        (node, all) ->
-            all.monitored()
-                .forEach(
-                    it ->
-                        monitors.merge(
-                            List.of(it.group(), it.resource()),
-                            it,
-                            (first, next) ->
-                                ownerOf(next).equals(Optional.of(node)) ? next : first)));
+    changes.forEach((node, all) ->
+        all.monitored()
+            .forEach(it ->
+                monitors.merge(
+                    List.of(it.group(), it.resource()),
+                    it,
+                    (first, next) -> ownerOf(next).equals(Optional.of(node)) ? next : first)));
     return List.copyOf(monitors.values());
   }
 
@@ -190,10 +184,9 @@ final class ChangeTrial {
     HostInspection.Service service = node.inspection.service(monitor.resource());
     return Optional.of(service)
         .filter(it -> it.installed() && it.unmonitorable().isEmpty())
-        .map(
-            it ->
-                new NodeChecks.Trial(
-                    it.running(), it.running() ? "running" : "not running", Optional.empty()));
+        .map(it ->
+            new NodeChecks.Trial(
+                it.running(), it.running() ? "running" : "not running", Optional.empty()));
   }
 
   /** On other nodes, a failure stops nothing and may be intended, as on a database's standby. */

@@ -128,11 +128,10 @@ public final class ClusterNode {
     return other
         .lastChange()
         .filter(it -> !(it.node().equals(name) && other.hasYetToLoadLastChange()))
-        .filter(
-            change ->
-                lastChange()
-                    .map(it -> change.earlier().contains(it.id()))
-                    .orElse(change.recipients().contains(name)))
+        .filter(change ->
+            lastChange()
+                .map(it -> change.earlier().contains(it.id()))
+                .orElse(change.recipients().contains(name)))
         .isPresent();
   }
 

@@ -85,12 +85,11 @@ final class CommandProgress implements Connector {
       String node, Map<?, ?> before, Map<?, ?> after) {
     List<String> written = new ArrayList<>();
     List<String> removed = new ArrayList<>();
-    after.forEach(
-        (name, file) -> {
-          if (!file.equals(before.get(name))) {
-            (file.equals(NodeFile.MISSING) ? removed : written).add(name.toString());
-          }
-        });
+    after.forEach((name, file) -> {
+      if (!file.equals(before.get(name))) {
+        (file.equals(NodeFile.MISSING) ? removed : written).add(name.toString());
+      }
+    });
     StringJoiner text = new StringJoiner(" and ");
     if (!written.isEmpty()) {
       text.add("written " + String.join(", ", written));

@@ -135,9 +135,8 @@ public record ConfigDistribution(Coordinator coordinator, Set<Mode> modes) {
     printPlan();
     nodes.stream()
         .filter(it -> it.daemon.isEmpty())
-        .forEach(
-            it ->
-                coordinator.print(it.name + ": heartbeat is not running, and will not be started"));
+        .forEach(it ->
+            coordinator.print(it.name + ": heartbeat is not running, and will not be started"));
   }
 
   private NodeFiles.Validation validate(

@@ -73,11 +73,10 @@ public final class ConfigSource {
   /** Outdated nodes may be in contact with each other, but not with those that count. */
   static void requireCompatibleKeys(ClusterNode source, List<ClusterNode> members) {
     KeyFile.parse(source.wanted.get(ConfigFiles.AUTHKEYS).text())
-        .ifPresent(
-            keys ->
-                members.stream()
-                    .filter(it -> !it.hasMissedChangeOf(source))
-                    .forEach(it -> KeyFile.requireCompatible(keys, it)));
+        .ifPresent(keys ->
+            members.stream()
+                .filter(it -> !it.hasMissedChangeOf(source))
+                .forEach(it -> KeyFile.requireCompatible(keys, it)));
   }
 
   void offerTo(ClusterNode peer, HaCfText own) {
@@ -97,11 +96,10 @@ public final class ConfigSource {
         ConfigFiles.HA_CF, text -> derived.result().equals(file) ? text : derived.result().text());
     derived
         .keptDirectives()
-        .forEach(
-            it ->
-                coordinator.print(
-                    "%s: keeps its own %s lines; to change them, edit ha.cf there"
-                        .formatted(peer.name, it)));
+        .forEach(it ->
+            coordinator.print(
+                "%s: keeps its own %s lines; to change them, edit ha.cf there"
+                    .formatted(peer.name, it)));
     for (String name : peer.changedFiles()) {
       String path = ByteText.of(ByteText.resolve(Path.of(directory), name));
       if (peer.present.get(name).exists()

@@ -230,10 +230,9 @@ public final class Convergence {
     return Stream.concat(
         view.groups().stream()
             .filter(it -> !excused.contains(it.name()))
-            .filter(
-                it ->
-                    !Set.of(GroupStatus.RUNNING, GroupStatus.DISABLED, GroupStatus.MAINTENANCE)
-                        .contains(it.state()))
+            .filter(it ->
+                !Set.of(GroupStatus.RUNNING, GroupStatus.DISABLED, GroupStatus.MAINTENANCE)
+                    .contains(it.state()))
             .map(it -> "group %s is %s".formatted(it.name(), OpenEnum.textOf(it.state()))),
         view.busy() ? Stream.of("a group is starting or stopping") : Stream.empty());
   }

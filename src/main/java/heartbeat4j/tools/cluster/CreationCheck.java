@@ -124,20 +124,18 @@ final class CreationCheck {
       InitialFiles files, List<ClusterNode> nodes, List<NodeNetwork> networks) {
     return nodes.stream()
         .filter(it -> it.presentText(ConfigFiles.AUTHKEYS).startsWith(InitialFiles.KEY_HEADER))
-        .filter(
-            it ->
-                !it.files.configuredFiles().contains(ConfigFiles.HA_CF)
-                    || hasSameSettings(it, files.of(it.network, networks, "")))
+        .filter(it ->
+            !it.files.configuredFiles().contains(ConfigFiles.HA_CF)
+                || hasSameSettings(it, files.of(it.network, networks, "")))
         .map(it -> it.presentText(ConfigFiles.AUTHKEYS))
         .findFirst();
   }
 
   /** A repeated command keeps an ha.cf that differs only in its title, label and monitors. */
   private void prepare(ClusterNode node, Map<String, NodeFile> files) {
-    files.forEach(
-        (name, file) ->
-            node.wanted.put(
-                name, file.text().equals(node.presentText(name)) ? node.present.get(name) : file));
+    files.forEach((name, file) ->
+        node.wanted.put(
+            name, file.text().equals(node.presentText(name)) ? node.present.get(name) : file));
     if (hasSameSettings(node, files)
         && !node.changedFiles().contains(ConfigFiles.HARESOURCES)
         && (node.daemon.isPresent() || !force)) {

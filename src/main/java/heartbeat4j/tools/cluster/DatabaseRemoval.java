@@ -53,11 +53,10 @@ final class DatabaseRemoval {
   }
 
   void printWarnings() {
-    primaries.forEach(
-        (database, _) ->
-            coordinator.print(
-                "warning: this STOPS %s and ends its replication, which only %s sets up again"
-                    .formatted(database.resource(), database.initCommand())));
+    primaries.forEach((database, _) ->
+        coordinator.print(
+            "warning: this STOPS %s and ends its replication, which only %s sets up again"
+                .formatted(database.resource(), database.initCommand())));
   }
 
   /** The line could return before those daemons have seen that it was gone. */

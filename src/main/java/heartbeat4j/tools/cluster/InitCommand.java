@@ -68,13 +68,12 @@ public final class InitCommand extends ClusterCommand {
             nodes.stream().map(this::nodeName).toList(),
             witnesses.stream().map(this::nodeName).toList(),
             InitialFiles.Vip.parse(vip)
-                .orElseThrow(
-                    () ->
-                        usageError(
-                            "--vip "
-                                + ConfigText.quoted(vip)
-                                + " is not of the form"
-                                + " ADDRESS[/PREFIX[/INTERFACE]]")),
+                .orElseThrow(() ->
+                    usageError(
+                        "--vip "
+                            + ConfigText.quoted(vip)
+                            + " is not of the form"
+                            + " ADDRESS[/PREFIX[/INTERFACE]]")),
             resources);
     if (Set.copyOf(files.members()).size() < files.members().size()) {
       throw usageError("a node is named twice");

@@ -231,13 +231,12 @@ record InitialFiles(
         ? serviceAddress(node)
         : node.inSubnetOf(vip.address())
             .or(() -> node.routedAddress(ipv6))
-            .orElseThrow(
-                () ->
-                    new NodeException(
-                        node.name()
-                            + ": it has no address of the same IP"
-                            + " version as the other"
-                            + " nodes"));
+            .orElseThrow(() ->
+                new NodeException(
+                    node.name()
+                        + ": it has no address of the same IP"
+                        + " version as the other"
+                        + " nodes"));
   }
 
   /** The node's own address on the interface that will carry the virtual IP. */

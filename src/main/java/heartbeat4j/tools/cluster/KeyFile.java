@@ -50,18 +50,16 @@ final class KeyFile {
     }
     boolean withFile =
         parse(node.presentText(ConfigFiles.AUTHKEYS))
-            .map(
-                it ->
-                    it.keys().contains(keys.signingKey()) && keys.keys().contains(it.signingKey()))
+            .map(it ->
+                it.keys().contains(keys.signingKey()) && keys.keys().contains(it.signingKey()))
             .orElse(true);
     boolean withDaemon =
         node.daemon
             .get()
             .keys()
-            .map(
-                it ->
-                    it.accepted().contains(keys.signingKeyNumber())
-                        && numbers(keys).accepted().contains(it.signing()))
+            .map(it ->
+                it.accepted().contains(keys.signingKeyNumber())
+                    && numbers(keys).accepted().contains(it.signing()))
             .orElse(true);
     if (!withFile || !withDaemon) {
       throw node.failure(

@@ -174,10 +174,9 @@ record KeyRotation(Coordinator coordinator) {
             .map(it -> (old.number() + it) % AuthKeys.NUMBER_MAX + 1)
             .filter(it -> !used.contains(it))
             .findFirst()
-            .orElseThrow(
-                () ->
-                    new NodeException(
-                        "authkeys has no free key number; remove a key, and run ha apply"));
+            .orElseThrow(() ->
+                new NodeException(
+                    "authkeys has no free key number; remove a key, and run ha apply"));
     return KeyFile.randomKey(
         number,
         switch (old.method()) {

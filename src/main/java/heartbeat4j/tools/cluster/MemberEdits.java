@@ -98,13 +98,12 @@ final class MemberEdits {
   static String renameOwner(String text, String member, String successor) {
     return GROUP
         .matcher(text)
-        .replaceAll(
-            line ->
-                Matcher.quoteReplacement(
-                    Stream.of(line.group(2).split(",", -1))
-                        .map(it -> it.equalsIgnoreCase(member) ? successor : it)
-                        .distinct()
-                        .collect(Collectors.joining(",", line.group(1), ""))));
+        .replaceAll(line ->
+            Matcher.quoteReplacement(
+                Stream.of(line.group(2).split(",", -1))
+                    .map(it -> it.equalsIgnoreCase(member) ? successor : it)
+                    .distinct()
+                    .collect(Collectors.joining(",", line.group(1), ""))));
   }
 
   /**
@@ -175,23 +174,19 @@ final class MemberEdits {
       boolean allowsLists) {
     return GROUP
         .matcher(text)
-        .replaceAll(
-            line -> {
-              List<String> order = new ArrayList<>(List.of(line.group(2).split(",", -1)));
-              if (order.getFirst().equalsIgnoreCase(departing)) {
-                heir.apply(line.group(3))
-                    .ifPresent(
-                        owner -> {
-                          order.removeIf(owner::equalsIgnoreCase);
-                          order.addFirst(owner);
-                        });
-              }
-              order.removeIf(departing::equalsIgnoreCase);
-              String nodes =
-                  order.isEmpty()
-                      ? fallback
-                      : allowsLists ? String.join(",", order) : order.getFirst();
-              return Matcher.quoteReplacement(line.group(1) + nodes);
-            });
+        .replaceAll(line -> {
+          List<String> order = new ArrayList<>(List.of(line.group(2).split(",", -1)));
+          if (order.getFirst().equalsIgnoreCase(departing)) {
+            heir.apply(line.group(3))
+                .ifPresent(owner -> {
+                  order.removeIf(owner::equalsIgnoreCase);
+                  order.addFirst(owner);
+                });
+          }
+          order.removeIf(departing::equalsIgnoreCase);
+          String nodes =
+              order.isEmpty() ? fallback : allowsLists ? String.join(",", order) : order.getFirst();
+          return Matcher.quoteReplacement(line.group(1) + nodes);
+        });
   }
 }

@@ -17,10 +17,9 @@ record MemberRepair(ReachedMembers reached, ClusterNode source, List<String> mem
     boolean loaded = reached.among(members).stream().anyMatch(it -> it.runsWith(members));
     findObstacle()
         .filter(it -> !loaded || ConfigSource.differentNames(members, loadedBy(it)).size() == 1)
-        .ifPresent(
-            it -> {
-              throw ConfigSource.memberChangeRefusal(it, members, Set.of());
-            });
+        .ifPresent(it -> {
+          throw ConfigSource.memberChangeRefusal(it, members, Set.of());
+        });
   }
 
   /** The repair needs --force if the nodes do not show that this list is in force. */

@@ -53,10 +53,9 @@ record NewestFiles(Coordinator coordinator, ReachedMembers reached) {
 
   private static boolean shareKey(ClusterNode one, ClusterNode other) {
     return KeyFile.parse(one.presentText(ConfigFiles.AUTHKEYS))
-        .flatMap(
-            keys ->
-                KeyFile.parse(other.presentText(ConfigFiles.AUTHKEYS))
-                    .map(it -> it.keys().contains(keys.signingKey())))
+        .flatMap(keys ->
+            KeyFile.parse(other.presentText(ConfigFiles.AUTHKEYS))
+                .map(it -> it.keys().contains(keys.signingKey())))
         .orElse(true);
   }
 
@@ -123,11 +122,10 @@ record NewestFiles(Coordinator coordinator, ReachedMembers reached) {
         .filter(it -> it.lastChange().isPresent() && source.lastChange().isPresent())
         .filter(it -> !it.lastChange().equals(source.lastChange()))
         .filter(it -> !it.hasMissedChangeOf(source) && !it.changedFiles().isEmpty())
-        .map(
-            it ->
-                ("%s: it has %s, which %s has missed; add that change to the"
-                        + " files of %s, or lose it")
-                    .formatted(it.name, it.lastChange().orElseThrow(), source.name, source.name))
+        .map(it ->
+            ("%s: it has %s, which %s has missed; add that change to the"
+                    + " files of %s, or lose it")
+                .formatted(it.name, it.lastChange().orElseThrow(), source.name, source.name))
         .toList();
   }
 

@@ -149,10 +149,8 @@ public record NodeAddition(Coordinator coordinator, String name, boolean witness
     }
     return !witness
         && members.stream()
-            .map(
-                it ->
-                    HaCfText.of(it.wanted.get(ConfigFiles.HA_CF).text())
-                        .namesOf(Directive.FENCE_AGENT))
+            .map(it ->
+                HaCfText.of(it.wanted.get(ConfigFiles.HA_CF).text()).namesOf(Directive.FENCE_AGENT))
             .anyMatch(words -> !words.isEmpty() && !words.contains(name));
   }
 
@@ -178,11 +176,10 @@ public record NodeAddition(Coordinator coordinator, String name, boolean witness
   /** Edits the files that the source has offered to the members, and derives the newcomer's. */
   void addToFiles(
       ConfigSource source, List<ClusterNode> members, ClusterNode newcomer, List<String> risks) {
-    members.forEach(
-        node ->
-            node.edit(
-                ConfigFiles.HA_CF,
-                text -> MemberEdits.add(text, node.network, newcomer.network, witness)));
+    members.forEach(node ->
+        node.edit(
+            ConfigFiles.HA_CF,
+            text -> MemberEdits.add(text, node.network, newcomer.network, witness)));
     if (newcomer.equals(coordinator.local())) {
       return;
     }

@@ -160,11 +160,9 @@ public record NodeRemoval(Coordinator coordinator, String name, boolean force) {
     ConfigSource.all(coordinator).offerTo(nodes);
     NodeNetwork network = departing.map(it -> it.network).orElse(new NodeNetwork(name, List.of()));
     List<NodeNetwork> remaining = nodes.stream().map(it -> it.network).toList();
-    nodes.forEach(
-        node ->
-            node.edit(
-                ConfigFiles.HA_CF,
-                text -> MemberEdits.remove(text, node.network, network, remaining)));
+    nodes.forEach(node ->
+        node.edit(
+            ConfigFiles.HA_CF, text -> MemberEdits.remove(text, node.network, network, remaining)));
     ClusterNode first = nodes.getFirst();
     reassignGroups(nodes, first.daemon);
     Rollout rollout = new Rollout(coordinator, nodes);

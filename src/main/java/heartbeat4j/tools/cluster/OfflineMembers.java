@@ -221,19 +221,18 @@ record OfflineMembers(
     }
     new ChangeRecorder(coordinator, nodes)
         .filesBefore(node)
-        .forEach(
-            (name, before) -> {
-              NodeFile after = node.wanted.getOrDefault(name, before);
-              if (!after.text().equals(before.text())) {
-                coordinator.print(
-                    node.name
-                        + ": "
-                        + FileDiff.describe(
-                            name,
-                            before.owner().isEmpty() ? after.withText(before.text()) : before,
-                            after));
-              }
-            });
+        .forEach((name, before) -> {
+          NodeFile after = node.wanted.getOrDefault(name, before);
+          if (!after.text().equals(before.text())) {
+            coordinator.print(
+                node.name
+                    + ": "
+                    + FileDiff.describe(
+                        name,
+                        before.owner().isEmpty() ? after.withText(before.text()) : before,
+                        after));
+          }
+        });
   }
 
   /** A minority cannot tell dead members from a majority that runs behind a broken link. */

@@ -126,11 +126,9 @@ final class PeerHaCf {
     return source
         .addressOf(line.word(1).substring(0, colon))
         .flatMap(it -> peer.inSubnetOf(it.parsed()).or(() -> peer.routedAddress(it.isIpv6())))
-        .map(
-            it ->
-                line.withWord(
-                    1,
-                    (it.isIpv6() ? "[" + it.ip() + "]" : it.ip()) + line.word(1).substring(colon)))
+        .map(it ->
+            line.withWord(
+                1, (it.isIpv6() ? "[" + it.ip() + "]" : it.ip()) + line.word(1).substring(colon)))
         .orElse(line);
   }
 

@@ -125,18 +125,17 @@ record PreviousFiles(Coordinator coordinator, List<ClusterNode> nodes, ClusterNo
 
   private static void offerOwnFiles(ClusterNode node, Map<String, NodeFile> own) {
     node.readFiles(own.keySet());
-    own.forEach(
-        (name, file) -> {
-          if (ClusterNode.THREE_FILES.contains(name)
-              || wasChanged(node, name)
-              || !node.present.get(name).exists()) {
-            NodeFile present = node.present.get(name);
-            boolean generated = file.owner().isEmpty() && file.mode().equals(present.mode());
-            node.wanted.put(name, generated ? present.withText(file.text()) : file);
-          } else {
-            node.wanted.remove(name);
-          }
-        });
+    own.forEach((name, file) -> {
+      if (ClusterNode.THREE_FILES.contains(name)
+          || wasChanged(node, name)
+          || !node.present.get(name).exists()) {
+        NodeFile present = node.present.get(name);
+        boolean generated = file.owner().isEmpty() && file.mode().equals(present.mode());
+        node.wanted.put(name, generated ? present.withText(file.text()) : file);
+      } else {
+        node.wanted.remove(name);
+      }
+    });
   }
 
   /** The edits that were never applied, and that the undo would replace. */

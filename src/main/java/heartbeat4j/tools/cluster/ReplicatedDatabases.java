@@ -100,12 +100,11 @@ public record ReplicatedDatabases(Coordinator coordinator, List<ClusterNode> nod
 
   private boolean isComplete(PostgresqlName database) {
     return nodes.stream()
-        .allMatch(
-            node ->
-                node.replication
-                    .readRecord(database.resource())
-                    .filter(it -> it.votes() && node.members().containsAll(it.voters()))
-                    .isPresent());
+        .allMatch(node ->
+            node.replication
+                .readRecord(database.resource())
+                .filter(it -> it.votes() && node.members().containsAll(it.voters()))
+                .isPresent());
   }
 
   void printNextStepFor(ClusterNode newcomer) {

@@ -56,11 +56,10 @@ final class StartCheck {
         .lines()
         .map(ConfigText::splitWords)
         .filter(words -> !words.isEmpty())
-        .filter(
-            words -> {
-              List<String> owners = ConfigText.splitValues(ConfigText.lowerCase(words.getFirst()));
-              return owners.size() == 1 || owners.contains(node.name);
-            })
+        .filter(words -> {
+          List<String> owners = ConfigText.splitValues(ConfigText.lowerCase(words.getFirst()));
+          return owners.size() == 1 || owners.contains(node.name);
+        })
         .flatMap(words -> words.stream().skip(1))
         .distinct()
         .toList();

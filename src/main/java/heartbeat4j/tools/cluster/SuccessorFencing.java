@@ -36,10 +36,9 @@ record SuccessorFencing(String oldName, String newName) {
   /** The command cannot tell which device a script or a parameter file addresses. */
   List<String> findWarnings(HaCfText file) {
     return file.select(it -> it.is(DirectiveKinds.FENCE_DEVICES_WITHOUT_NODE)).stream()
-        .map(
-            it ->
-                "make sure that %s can power off %s, and no longer addresses the device of %s"
-                    .formatted(it.word(0), newName, oldName))
+        .map(it ->
+            "make sure that %s can power off %s, and no longer addresses the device of %s"
+                .formatted(it.word(0), newName, oldName))
         .toList();
   }
 }

@@ -49,10 +49,9 @@ record UnrelatedEdits(
           .map(it -> risk.formatted(node.name, it, names, remedy, ""));
     }
     return ClusterNode.THREE_FILES.stream()
-        .flatMap(
-            name ->
-                compare(node, name, node.loaded, node.present).stream()
-                    .map(lines -> risk.formatted(node.name, name, names, remedy, lines)));
+        .flatMap(name ->
+            compare(node, name, node.loaded, node.present).stream()
+                .map(lines -> risk.formatted(node.name, name, names, remedy, lines)));
   }
 
   /** Without the copy of the loaded files, only some settings can be compared. */
@@ -72,16 +71,11 @@ record UnrelatedEdits(
             + " node with the right file first%s";
     return node.changedFiles().stream()
         .filter(name -> node.present.get(name).exists())
-        .flatMap(
-            name ->
-                compare(node, name, node.present, node.wanted).stream()
-                    .map(
-                        lines ->
-                            risk.formatted(
-                                node.name,
-                                ConfigText.printable(name),
-                                coordinator.local().name,
-                                lines)));
+        .flatMap(name ->
+            compare(node, name, node.present, node.wanted).stream()
+                .map(lines ->
+                    risk.formatted(
+                        node.name, ConfigText.printable(name), coordinator.local().name, lines)));
   }
 
   /** Present if the versions differ; the text has the lines that may be shown. */
@@ -164,11 +158,10 @@ record UnrelatedEdits(
 
   private boolean isSubject(String host) {
     return subjects.stream()
-        .anyMatch(
-            subject ->
-                subject.addresses().isEmpty()
-                    ? others.stream().noneMatch(it -> it.isNamedBy(host))
-                    : subject.isNamedBy(host));
+        .anyMatch(subject ->
+            subject.addresses().isEmpty()
+                ? others.stream().noneMatch(it -> it.isNamedBy(host))
+                : subject.isNamedBy(host));
   }
 
   /** A stonith device has a line for the subject, or one line that lists all hosts. */
@@ -191,11 +184,10 @@ record UnrelatedEdits(
     List<String> lines = groupLines(text);
     List<String> otherLines = groupLines(otherText);
     return IntStream.range(0, lines.size())
-        .mapToObj(
-            i ->
-                i < otherLines.size() && isReassignment(lines.get(i), otherLines.get(i))
-                    ? lines.get(i).replaceFirst("\\S+", "...")
-                    : lines.get(i))
+        .mapToObj(i ->
+            i < otherLines.size() && isReassignment(lines.get(i), otherLines.get(i))
+                ? lines.get(i).replaceFirst("\\S+", "...")
+                : lines.get(i))
         .toList();
   }
 

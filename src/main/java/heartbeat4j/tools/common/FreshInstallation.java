@@ -16,10 +16,10 @@ public final class FreshInstallation {
     return Files.notExists(file) || isSample(file)
         ? Optional.of(
             """
-                        This host is in no cluster yet.
-                          To create one: ha init NODE... --vip ADDRESS
-                          To join one, run on a member: ha node add NODE\
-                        """)
+            This host is in no cluster yet.
+              To create one: ha init NODE... --vip ADDRESS
+              To join one, run on a member: ha node add NODE\
+            """)
         : Optional.empty();
   }
 

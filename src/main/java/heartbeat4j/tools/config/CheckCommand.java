@@ -228,11 +228,10 @@ public final class CheckCommand implements Callable<Integer> {
     if (verbose) {
       balancers.stream()
           .filter(balancer -> !balancer.description().isEmpty())
-          .forEach(
-              balancer -> {
-                printParagraph(out, List.of(balancer.file() + ":"));
-                balancer.description().forEach(out::println);
-              });
+          .forEach(balancer -> {
+            printParagraph(out, List.of(balancer.file() + ":"));
+            balancer.description().forEach(out::println);
+          });
     }
   }
 

@@ -50,17 +50,15 @@ final class ConfigFileWriter {
   /** Returns the problems; if an existing file conflicts, nothing is written. */
   List<String> write(Map<String, String> files) {
     List<String> problems = new ArrayList<>();
-    files.forEach(
-        (name, text) -> {
-          boolean conflicts =
-              Files.exists(directory.resolve(name)) && !readExisting(name).equals(text);
-          if (conflicts && !force) {
-            problems.add(
-                directory.resolve(name)
-                    + " already exists with different contents; choose another"
-                    + " directory with -o, or replace it with --force");
-          }
-        });
+    files.forEach((name, text) -> {
+      boolean conflicts = Files.exists(directory.resolve(name)) && !readExisting(name).equals(text);
+      if (conflicts && !force) {
+        problems.add(
+            directory.resolve(name)
+                + " already exists with different contents; choose another"
+                + " directory with -o, or replace it with --force");
+      }
+    });
     if (!problems.isEmpty()) {
       return problems;
     }

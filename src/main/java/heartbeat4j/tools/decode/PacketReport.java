@@ -119,16 +119,15 @@ public final class PacketReport {
   private static String escapeControlCharacters(String text) {
     StringBuilder escaped = new StringBuilder();
     text.chars()
-        .forEach(
-            c -> {
-              if (c == '\n') {
-                escaped.append("\\n");
-              } else if (Character.isISOControl(c) || Character.isSurrogate((char) c)) {
-                escaped.append(String.format("\\u%04x", c));
-              } else {
-                escaped.append((char) c);
-              }
-            });
+        .forEach(c -> {
+          if (c == '\n') {
+            escaped.append("\\n");
+          } else if (Character.isISOControl(c) || Character.isSurrogate((char) c)) {
+            escaped.append(String.format("\\u%04x", c));
+          } else {
+            escaped.append((char) c);
+          }
+        });
     return escaped.toString();
   }
 
@@ -139,15 +138,14 @@ public final class PacketReport {
     json.addProperty("bytes", inspection.bytes());
     inspection
         .packet()
-        .ifPresent(
-            packet -> {
-              json.addProperty("encoding", encodingName(packet.encoding()));
-              packet
-                  .compression()
-                  .map(Compression::keyword)
-                  .ifPresent(algorithm -> json.addProperty("compression", algorithm));
-              json.add("fields", toJson(packet.fields()));
-            });
+        .ifPresent(packet -> {
+          json.addProperty("encoding", encodingName(packet.encoding()));
+          packet
+              .compression()
+              .map(Compression::keyword)
+              .ifPresent(algorithm -> json.addProperty("compression", algorithm));
+          json.add("fields", toJson(packet.fields()));
+        });
     JsonArray signatures = new JsonArray();
     inspection.signatures().forEach(signature -> signatures.add(toJson(signature)));
     json.add("signatures", signatures);

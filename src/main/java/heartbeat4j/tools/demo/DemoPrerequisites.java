@@ -37,13 +37,12 @@ final class DemoPrerequisites {
     }
     List<String> programs = new ArrayList<>();
     TreeSet<String> packages = new TreeSet<>();
-    PROGRAMS.forEach(
-        (name, debianPackage) -> {
-          if (!isInSystemBinDirectory(name)) {
-            programs.add(name);
-            packages.add(debianPackage);
-          }
-        });
+    PROGRAMS.forEach((name, debianPackage) -> {
+      if (!isInSystemBinDirectory(name)) {
+        programs.add(name);
+        packages.add(debianPackage);
+      }
+    });
     return programs.isEmpty()
         ? Optional.empty()
         : Optional.of(

@@ -4,15 +4,15 @@ package heartbeat4j.tools.demo;
 record DemoTiming(String keepalive, String deadtime, String initdead) {
   String renderHaCf() {
     return """
-        logfile /var/log/ha-log
-        debugfile /var/log/ha-debug
-        keepalive %s
-        deadtime %s
-        initdead %s
-        auto_failback on
-        bcast eth0
-        node alice bob
-        """
+    logfile /var/log/ha-log
+    debugfile /var/log/ha-debug
+    keepalive %s
+    deadtime %s
+    initdead %s
+    auto_failback on
+    bcast eth0
+    node alice bob
+    """
         .formatted(keepalive, deadtime, initdead);
   }
 }

@@ -98,9 +98,8 @@ public final class HistoryView {
   public static List<String> missingEventWarnings(HistoryReport report) {
     return report.sources().stream()
         .filter(it -> !it.problem().isEmpty())
-        .map(
-            it ->
-                (it.included() ? "Incomplete: " : "Missing: ") + (it.node() + ": " + it.problem()))
+        .map(it ->
+            (it.included() ? "Incomplete: " : "Missing: ") + (it.node() + ": " + it.problem()))
         .toList();
   }
 }

@@ -108,9 +108,8 @@ final class BalancerValidation {
         errors.stream()
             .collect(Collectors.groupingBy(Problem::text, LinkedHashMap::new, Collectors.toList()));
     return byCause.entrySet().stream()
-        .map(
-            cause ->
-                format.formatted(formatLocation(cause.getValue(), lines, mask), cause.getKey()))
+        .map(cause ->
+            format.formatted(formatLocation(cause.getValue(), lines, mask), cause.getKey()))
         .map(ConfigText::printable)
         .toList();
   }

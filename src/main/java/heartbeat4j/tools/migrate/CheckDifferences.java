@@ -11,24 +11,28 @@ import java.util.Optional;
 final class CheckDifferences {
   private static final String RETRY_DELAY =
       """
-            failed health checks are retried after checkinterval, not after delay_before_retry, \
-            so a dead server can stay in service longer; lower checkinterval or failurecount to \
-            compensate""";
+      failed health checks are retried after checkinterval, not after delay_before_retry, \
+      so a dead server can stay in service longer; lower checkinterval or failurecount to \
+      compensate\
+      """;
 
   private static final String REDIRECTS =
       """
-            HTTP health checks follow a redirect, which keepalived counts as a failure; if a \
-            failed server redirects, set receive to a text of the healthy page""";
+      HTTP health checks follow a redirect, which keepalived counts as a failure; if a \
+      failed server redirects, set receive to a text of the healthy page\
+      """;
 
   private static final String NO_HELO =
       """
-            SMTP health checks read the greeting but send no HELO; write a checkcommand if a \
-            failed server still greets with 220""";
+      SMTP health checks read the greeting but send no HELO; write a checkcommand if a \
+      failed server still greets with 220\
+      """;
 
   private static final String TIME_LIMIT =
       """
-            notify and quorum commands of the load balancer are now killed after a minute, whereas \
-            keepalived set no time limit; start a longer task with systemd-run""";
+      notify and quorum commands of the load balancer are now killed after a minute, whereas \
+      keepalived set no time limit; start a longer task with systemd-run\
+      """;
 
   private CheckDifferences() {}
 
@@ -55,13 +59,12 @@ final class CheckDifferences {
     servers.stream()
         .flatMap(server -> server.settings.values().stream())
         .filter(it -> it.original().matches("(delay_loop|\\w+_timeout) \\d*\\.0*[1-9]\\d*"))
-        .forEach(
-            it ->
-                remarks.reportDifferent(
-                    it.place(),
-                    "%s: rounded up to %s, because ldirectord.cf takes whole seconds",
-                    it.original(),
-                    it.value()));
+        .forEach(it ->
+            remarks.reportDifferent(
+                it.place(),
+                "%s: rounded up to %s, because ldirectord.cf takes whole seconds",
+                it.original(),
+                it.value()));
   }
 
   private static boolean hasNotifyCommand(ServerPool pool) {

@@ -65,10 +65,8 @@ final class FailbackDirectiveWriter {
             "%s has no nopreempt, but other instances do; auto_failback"
                 + " is global, so it no longer fails back",
             instance.name);
-        instance.delayPlace.ifPresent(
-            place ->
-                remarks.reportOmitted(
-                    place, "preempt_delay: has no effect with auto_failback off"));
+        instance.delayPlace.ifPresent(place ->
+            remarks.reportOmitted(place, "preempt_delay: has no effect with auto_failback off"));
       }
     }
     return List.of("# No automatic failback, as with nopreempt.", "auto_failback off");

@@ -93,13 +93,12 @@ final class HealthDirectiveWriter {
     } else if (!host.withDefaultWeight.contains(tracked.title())) {
       tracked
           .weightPlace()
-          .ifPresent(
-              place ->
-                  remarks.note(
-                      place,
-                      "weight %d: every reference to %s overrides this weight",
-                      tracked.weight(),
-                      tracked.name()));
+          .ifPresent(place ->
+              remarks.note(
+                  place,
+                  "weight %d: every reference to %s overrides this weight",
+                  tracked.weight(),
+                  tracked.name()));
     }
   }
 
@@ -214,41 +213,40 @@ final class HealthDirectiveWriter {
     List<Line> order = new ArrayList<>(lines.keySet());
     order.sort(Comparator.comparing(line -> line.weight() != 0));
     order.forEach(line -> named.putIfAbsent(line.checkName(), line));
-    lines.forEach(
-        (line, dependentGroups) -> {
-          Line main = named.get(line.checkName());
-          List<ImportedGroup> remainingGroups = new ArrayList<>(dependentGroups);
-          if (!main.equals(line) && main.weight() == 0) {
-            remainingGroups.removeAll(lines.get(main));
-          }
-          SourcePosition place = line.tracked().place();
-          if (main.equals(line) || line.tracked().kind() == TrackedItem.Kind.SCRIPT) {
-            String name = main.equals(line) ? line.checkName() : weightedName(line);
-            texts.add(
-                new OutputLine(
-                    place, line.render(name, groupsOption(dependentGroups, importedGroups))));
-          } else if (remainingGroups.isEmpty()) {
-            remarks.note(
-                place,
-                "%s weight %d: the weight has no effect, because the group cannot"
-                    + " run at all while this check fails",
-                line.checkName(),
-                line.weight());
-          } else if (line.tracked().kind() == TrackedItem.Kind.INTERFACE) {
-            texts.add(
-                new OutputLine(
-                    place, carrierScriptLine(line, groupsOption(remainingGroups, importedGroups))));
-          } else {
-            remarks.reportOmitted(
-                place,
-                "%s is tracked with two weights, but only one is supported; for"
-                    + " %s, write a track_script that checks it",
-                line.checkName(),
-                remainingGroups.stream()
-                    .map(ImportedGroup::keepalivedName)
-                    .collect(Collectors.joining(", ")));
-          }
-        });
+    lines.forEach((line, dependentGroups) -> {
+      Line main = named.get(line.checkName());
+      List<ImportedGroup> remainingGroups = new ArrayList<>(dependentGroups);
+      if (!main.equals(line) && main.weight() == 0) {
+        remainingGroups.removeAll(lines.get(main));
+      }
+      SourcePosition place = line.tracked().place();
+      if (main.equals(line) || line.tracked().kind() == TrackedItem.Kind.SCRIPT) {
+        String name = main.equals(line) ? line.checkName() : weightedName(line);
+        texts.add(
+            new OutputLine(
+                place, line.render(name, groupsOption(dependentGroups, importedGroups))));
+      } else if (remainingGroups.isEmpty()) {
+        remarks.note(
+            place,
+            "%s weight %d: the weight has no effect, because the group cannot"
+                + " run at all while this check fails",
+            line.checkName(),
+            line.weight());
+      } else if (line.tracked().kind() == TrackedItem.Kind.INTERFACE) {
+        texts.add(
+            new OutputLine(
+                place, carrierScriptLine(line, groupsOption(remainingGroups, importedGroups))));
+      } else {
+        remarks.reportOmitted(
+            place,
+            "%s is tracked with two weights, but only one is supported; for"
+                + " %s, write a track_script that checks it",
+            line.checkName(),
+            remainingGroups.stream()
+                .map(ImportedGroup::keepalivedName)
+                .collect(Collectors.joining(", ")));
+      }
+    });
     return texts;
   }
 

@@ -126,13 +126,12 @@ final class ImportedGroups {
     }
     routes.forEach(route -> resources.add(RouteResources.resourceText(route)));
     if (resources.isEmpty()) {
-      members.forEach(
-          member ->
-              remarks.reportOmitted(
-                  member.place,
-                  "%s has no virtual_ipaddress and no notify command, so there"
-                      + " is nothing to fail over",
-                  member.name));
+      members.forEach(member ->
+          remarks.reportOmitted(
+              member.place,
+              "%s has no virtual_ipaddress and no notify command, so there"
+                  + " is nothing to fail over",
+              member.name));
       return Optional.empty();
     }
     NodeRanking rank = rankNodes(members.getFirst());

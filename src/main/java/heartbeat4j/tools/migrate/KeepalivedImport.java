@@ -231,12 +231,11 @@ public final class KeepalivedImport {
   private void reportUnusedServerGroups(KeepalivedConfig host) {
     Set<String> titles =
         host.virtualServers.stream().map(Statement::textWithoutBlock).collect(Collectors.toSet());
-    host.serverGroups.forEach(
-        (name, block) -> {
-          if (!titles.contains("virtual_server group " + name)) {
-            remarks.note(block, "%s: no virtual_server uses it", name);
-          }
-        });
+    host.serverGroups.forEach((name, block) -> {
+      if (!titles.contains("virtual_server group " + name)) {
+        remarks.note(block, "%s: no virtual_server uses it", name);
+      }
+    });
   }
 
   private void reportEmptyInput(KeepalivedConfig first) {
@@ -258,20 +257,19 @@ public final class KeepalivedImport {
     List<String> known = nodes.stream().map(this::configIdOf).toList();
     coverage
         .conditions()
-        .forEach(
-            (id, place) -> {
-              if (!known.contains(id)) {
-                remarks.reportOmitted(
-                    place,
-                    "@%s: no node matches this condition; add the node with"
-                        + " --peer %s, or with --peer NAME=%s if"
-                        + " keepalived runs with \"-i %s\"",
-                    id,
-                    id,
-                    id,
-                    id);
-              }
-            });
+        .forEach((id, place) -> {
+          if (!known.contains(id)) {
+            remarks.reportOmitted(
+                place,
+                "@%s: no node matches this condition; add the node with"
+                    + " --peer %s, or with --peer NAME=%s if"
+                    + " keepalived runs with \"-i %s\"",
+                id,
+                id,
+                id,
+                id);
+          }
+        });
   }
 
   private String configIdOf(String node) {
@@ -310,12 +308,12 @@ public final class KeepalivedImport {
 
   private String renderAuthkeys() {
     return """
-                # Shared secret that authenticates cluster messages. Copy this file to each \
-                node
-                # over a secure channel, and keep it readable only by root (mode 600).
-                auth 1
-                1 sha256 %s
-                """
+    # Shared secret that authenticates cluster messages. Copy this file to each \
+    node
+    # over a secure channel, and keep it readable only by root (mode 600).
+    auth 1
+    1 sha256 %s
+    """
         .formatted(key);
   }
 

@@ -122,14 +122,13 @@ final class LinkDirectiveWriter {
             .map(VirtualAddress::address)
             .collect(Collectors.toSet());
     Set<IpAddress> own = new HashSet<>();
-    destinationsByDevice.forEach(
-        (device, destinations) -> {
-          long others = destinations.stream().filter(it -> !virtualIps.contains(it)).count();
-          int unknown = devicesWithUnknownAddress.contains(device) ? 1 : 0;
-          if (others + unknown < nodeCount) {
-            own.addAll(destinations);
-          }
-        });
+    destinationsByDevice.forEach((device, destinations) -> {
+      long others = destinations.stream().filter(it -> !virtualIps.contains(it)).count();
+      int unknown = devicesWithUnknownAddress.contains(device) ? 1 : 0;
+      if (others + unknown < nodeCount) {
+        own.addAll(destinations);
+      }
+    });
     return own;
   }
 

@@ -79,14 +79,13 @@ final class NotifyDirectiveWriter {
         .filter(member -> requiredScripts(member).size() < all.size())
         .flatMap(member -> member.notifications.stream())
         .filter(it -> it.isGeneric() || it.keyword().equals("notify_fault"))
-        .forEach(
-            it ->
-                remarks.reportDifferent(
-                    it.place(),
-                    "%s: the command now also runs for FAULT at startup if"
-                        + " a script of another instance in the sync group"
-                        + " fails",
-                    it.keyword()));
+        .forEach(it ->
+            remarks.reportDifferent(
+                it.place(),
+                "%s: the command now also runs for FAULT at startup if"
+                    + " a script of another instance in the sync group"
+                    + " fails",
+                it.keyword()));
   }
 
   private static List<String> requiredScripts(VrrpInstance instance) {

@@ -24,38 +24,43 @@ final class OperatorTasks {
       if (node.startsWith(KeepalivedImport.UNNAMED)) {
         toDo.add(
             """
-                        replace %s in ha.cf and haresources with the peer's host name (uname \
-                        -n), or import again with --peer NAME"""
+            replace %s in ha.cf and haresources with the peer's host name (uname \
+            -n), or import again with --peer NAME\
+            """
                 .formatted(node));
       }
     }
     for (String device : links.devicesWithUnknownAddress()) {
       toDo.add(
           """
-                    ha.cf: enter the address of %s on %s in the #ucast line and uncomment it; \
-                    otherwise the peer cannot reach %s"""
+          ha.cf: enter the address of %s on %s in the #ucast line and uncomment it; \
+          otherwise the peer cannot reach %s\
+          """
               .formatted(first, device, first));
     }
     if (hosts.size() == 1) {
       toDo.add(
           """
-                    only the file of %s was read, so the preferred nodes are inferred: %s. \
-                    Correct haresources if necessary, or import the files of all hosts \
-                    together"""
+          only the file of %s was read, so the preferred nodes are inferred: %s. \
+          Correct haresources if necessary, or import the files of all hosts \
+          together\
+          """
               .formatted(first, describePreferredNodes(groups)));
     }
     if (links.devices().size() == 1) {
       toDo.add(
           """
-                    ha.cf: %s is the only heartbeat link, so its failure looks like a node \
-                    failure; add a second link (ucast, bcast or mcast on another interface)"""
+          ha.cf: %s is the only heartbeat link, so its failure looks like a node \
+          failure; add a second link (ucast, bcast or mcast on another interface)\
+          """
               .formatted(links.devices().getFirst()));
     }
     if (!timings.hasRoomForLease()) {
       toDo.add(
           """
-                    ha.cf: deadtime %s matches keepalived but is too short for an address \
-                    lease; keepalive 250ms and deadtime 2600ms allow one"""
+          ha.cf: deadtime %s matches keepalived but is too short for an address \
+          lease; keepalive 250ms and deadtime 2600ms allow one\
+          """
               .formatted(TimeFormat.forHeartbeat3(timings.deadMillis())));
     }
     toDo.addAll(behaviourToReview(hosts, nodes, groups));
@@ -132,14 +137,15 @@ final class OperatorTasks {
     }
     return List.of(
         """
-                there is no virtual IP to fail over, so each host runs the load balancer as a \
-                cluster of one node. Create its files, here for %1$s:
-                  cd /etc/ha.d
-                  printf '%%s\\n' 'node %1$s' 'ucast lo 127.0.0.1' 'deadtime 5' 'initdead 10' \
-                'auto_failback on' 'logfacility daemon' > ha.cf
-                  echo '%1$s director::ldirectord.cf' > haresources
-                  (umask 077; printf 'auth 1\\n1 sha256 %%s\\n' "$(head -c 32 /dev/urandom | \
-                base64)" > authkeys)"""
+        there is no virtual IP to fail over, so each host runs the load balancer as a \
+        cluster of one node. Create its files, here for %1$s:
+          cd /etc/ha.d
+          printf '%%s\\n' 'node %1$s' 'ucast lo 127.0.0.1' 'deadtime 5' 'initdead 10' \
+        'auto_failback on' 'logfacility daemon' > ha.cf
+          echo '%1$s director::ldirectord.cf' > haresources
+          (umask 077; printf 'auth 1\\n1 sha256 %%s\\n' "$(head -c 32 /dev/urandom | \
+        base64)" > authkeys)\
+        """
             .formatted(node));
   }
 

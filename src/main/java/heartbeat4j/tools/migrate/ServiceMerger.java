@@ -93,14 +93,13 @@ final class ServiceMerger {
     List<Entry> entries = new ArrayList<>();
     service
         .commands()
-        .forEach(
-            (directive, cases) -> {
-              boolean shared =
-                  sameAddress.stream()
-                      .map(other -> other.commands().getOrDefault(directive, cases))
-                      .allMatch(cases::equals);
-              entries.add(scripts.add(directive, shared ? "" : label, cases));
-            });
+        .forEach((directive, cases) -> {
+          boolean shared =
+              sameAddress.stream()
+                  .map(other -> other.commands().getOrDefault(directive, cases))
+                  .allMatch(cases::equals);
+          entries.add(scripts.add(directive, shared ? "" : label, cases));
+        });
     return entries;
   }
 

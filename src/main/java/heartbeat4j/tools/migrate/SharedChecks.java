@@ -99,12 +99,11 @@ final class SharedChecks {
     pool.servers.stream()
         .filter(server -> !checktype(server).equals(NEGOTIATE))
         .flatMap(server -> Optional.ofNullable(server.settings.get("virtualhost")).stream())
-        .forEach(
-            name ->
-                remarks.note(
-                    name.place(),
-                    "%s: has no effect, because the health check requests no URL",
-                    name.original()));
+        .forEach(name ->
+            remarks.note(
+                name.place(),
+                "%s: has no effect, because the health check requests no URL",
+                name.original()));
     Server first = pool.servers.getFirst();
     boolean sameCheckType = isSameForAllServers(SharedChecks::checktype);
     boolean sameServiceAndHost =
@@ -112,9 +111,8 @@ final class SharedChecks {
             || (isSameForAllServers(s -> settingOrDefault(s, "service"))
                 && isSameForAllServers(s -> settingOrDefault(s, "virtualhost")));
     if (sameCheckType && sameServiceAndHost) {
-      REQUEST_DIRECTIVES.forEach(
-          directive ->
-              settingOrDefault(first, directive).ifPresent(v -> serviceSettings.put(directive, v)));
+      REQUEST_DIRECTIVES.forEach(directive ->
+          settingOrDefault(first, directive).ifPresent(v -> serviceSettings.put(directive, v)));
       if (serviceSettings.get("checktype").equals("negotiate")) {
         request = pool.servers.stream().flatMap(server -> server.request.stream()).findFirst();
       } else {

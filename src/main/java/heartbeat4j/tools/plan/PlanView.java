@@ -37,11 +37,10 @@ final class PlanView {
         lines,
         "Groups",
         plan.groups().stream()
-            .filter(
-                it ->
-                    it.effect() != Effect.STAYS
-                        || !it.reason().isEmpty()
-                        || it.alternative().isPresent())
+            .filter(it ->
+                it.effect() != Effect.STAYS
+                    || !it.reason().isEmpty()
+                    || it.alternative().isPresent())
             .flatMap(it -> describeOutcome(it, labels))
             .toList());
     addSection(lines, "Databases", explainDatabases(plan, databases));

@@ -46,13 +46,12 @@ record FailedLogin(String node, int exitCode, List<String> lines) {
     String file =
         find("Offending \\S+ key in (.+):\\d+").map(it -> " -f " + it.group(1)).orElse("");
     return find("[Hh]ost key for (\\S+) has changed")
-        .map(
-            it ->
-                new NodeException(
-                    ("%s: cannot log in: its host key has changed; if the host"
-                            + " was reinstalled, run here: ssh-keygen%s"
-                            + " -R '%s'")
-                        .formatted(node, file, it.group(1))));
+        .map(it ->
+            new NodeException(
+                ("%s: cannot log in: its host key has changed; if the host"
+                        + " was reinstalled, run here: ssh-keygen%s"
+                        + " -R '%s'")
+                    .formatted(node, file, it.group(1))));
   }
 
   /** The last line is the cause; the earlier ones precede it on lines of their own. */

@@ -97,11 +97,9 @@ record SshLogin(
     return spellings.stream()
         .filter(it -> !settingsFor(it).equals(settings))
         .findFirst()
-        .map(
-            it ->
-                ("node names reach ssh in lower case; write \"Host %s %s\" in its"
-                        + " configuration")
-                    .formatted(it, node));
+        .map(it ->
+            ("node names reach ssh in lower case; write \"Host %s %s\" in its" + " configuration")
+                .formatted(it, node));
   }
 
   private String test() {

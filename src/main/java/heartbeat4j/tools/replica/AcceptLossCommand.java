@@ -40,13 +40,12 @@ final class AcceptLossCommand extends RepairCommand {
 
   @Override
   ExitCode run(RepairDialog dialog, String name) {
-    return dialog.withStatus(
-        status ->
-            dialog.select(
-                status,
-                name,
-                (database, self) ->
-                    acceptLoss(dialog, database, self, findMissingMajority(status, database))));
+    return dialog.withStatus(status ->
+        dialog.select(
+            status,
+            name,
+            (database, self) ->
+                acceptLoss(dialog, database, self, findMissingMajority(status, database))));
   }
 
   /** The members that are down, if the record has no majority without them; otherwise none. */

@@ -62,10 +62,8 @@ record DatabaseGroup(Layout layout, Line line, PostgresqlName database) {
     Optional<PostgresqlName> name = PostgresqlName.parse(typed);
     List<DatabaseGroup> found =
         all.stream()
-            .filter(
-                it ->
-                    name.map(it.database::equals)
-                        .orElse(typed.isEmpty() || isNamed(it.line, typed)))
+            .filter(it ->
+                name.map(it.database::equals).orElse(typed.isEmpty() || isNamed(it.line, typed)))
             .toList();
     if (found.size() != 1) {
       throw refusal(

@@ -73,11 +73,10 @@ record RepairDialog(
   private static List<DatabaseStatus> findMatches(StatusDocument status, String name) {
     List<DatabaseStatus> named =
         status.databases().stream()
-            .filter(
-                it ->
-                    name.isEmpty()
-                        || (it.name() + "::").startsWith(name + "::")
-                        || Resource.parse(it.name()).isDatabaseCalled(name))
+            .filter(it ->
+                name.isEmpty()
+                    || (it.name() + "::").startsWith(name + "::")
+                    || Resource.parse(it.name()).isDatabaseCalled(name))
             .toList();
     return named.isEmpty()
         ? status.findGroup(name).map(it -> status.databasesOf(it.name())).orElse(named)

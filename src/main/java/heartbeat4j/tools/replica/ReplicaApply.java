@@ -110,15 +110,14 @@ final class ReplicaApply {
     for (ClusterNode node : nodes.keySet()) {
       SettingsCopy copy = copyTo(node);
       copy.changes()
-          .forEach(
-              (name, file) ->
-                  changes.add(
-                      "%s: %s %s%s"
-                          .formatted(
-                              node.name,
-                              ConfigText.printable(name),
-                              file.exists() ? "changes" : "is removed",
-                              copy.describeLines(name))));
+          .forEach((name, file) ->
+              changes.add(
+                  "%s: %s %s%s"
+                      .formatted(
+                          node.name,
+                          ConfigText.printable(name),
+                          file.exists() ? "changes" : "is removed",
+                          copy.describeLines(name))));
     }
     changes.forEach(coordinator::print);
     coordinator.print(

@@ -128,10 +128,8 @@ record ReplicaInit(
               .formatted(database.resource()));
     }
     if (!records.stream()
-        .allMatch(
-            it ->
-                it.filter(one -> inUse || (one.unused() && one.primary().equals(local)))
-                    .isPresent())) {
+        .allMatch(it ->
+            it.filter(one -> inUse || (one.unused() && one.primary().equals(local))).isPresent())) {
       List<String> edited =
           nodes.stream().filter(it -> lists(it.present)).map(it -> it.name).toList();
       throw refusal(

@@ -39,12 +39,11 @@ final class ReplicaInitCommand extends ClusterCommand {
   protected void run(Coordinator coordinator) {
     PostgresqlName name =
         PostgresqlName.parse(database)
-            .orElseThrow(
-                () ->
-                    usageError(
-                        ConfigText.quoted(database)
-                            + " is not a database; give postgresql::VERSION/NAME, such as"
-                            + " postgresql::15/main"));
+            .orElseThrow(() ->
+                usageError(
+                    ConfigText.quoted(database)
+                        + " is not a database; give postgresql::VERSION/NAME, such as"
+                        + " postgresql::15/main"));
     new ReplicaInit(coordinator, name, Optional.ofNullable(group), dryRun).run();
   }
 }

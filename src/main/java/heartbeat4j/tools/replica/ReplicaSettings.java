@@ -86,10 +86,9 @@ record ReplicaSettings(Server primary, Server replica) {
     Map<String, String> values = futureValues();
     boolean encrypts = values.getOrDefault("ssl", "off").matches("(?i)on|true|yes|1");
     return values.entrySet().stream()
-        .filter(
-            it ->
-                it.getKey().matches("include(_dir)?")
-                    || (encrypts && it.getKey().matches("ssl_\\w+_file")))
+        .filter(it ->
+            it.getKey().matches("include(_dir)?")
+                || (encrypts && it.getKey().matches("ssl_\\w+_file")))
         .map(Map.Entry::getValue)
         .filter(it -> it.startsWith("/"))
         .toList();

@@ -39,9 +39,8 @@ record ServerRestarts(Coordinator coordinator, DatabaseGroup group, List<Cluster
   void printPending() {
     List<String> lines =
         nodes.stream()
-            .flatMap(
-                node ->
-                    findPending(node).map(it -> node.name + ": needs a restart for " + it).stream())
+            .flatMap(node ->
+                findPending(node).map(it -> node.name + ": needs a restart for " + it).stream())
             .toList();
     if (!lines.isEmpty()) {
       coordinator.print(String.join("\n", lines) + "\nRun the command again with --restart");

@@ -96,11 +96,9 @@ record ExplainView(StatusDocument document, List<String> scriptErrors) {
     lines.add("  runs on       " + describeWhereItRuns(group, owners));
     document
         .fences()
-        .forEach(
-            fence ->
-                lines.add(
-                    "  waits for     fencing of %s %s"
-                        .formatted(fence.node(), describeFence(fence))));
+        .forEach(fence ->
+            lines.add(
+                "  waits for     fencing of %s %s".formatted(fence.node(), describeFence(fence))));
     document.condition().waits().stream()
         .filter(wait -> isRelevantToGroup(wait, group))
         .forEach(wait -> lines.add("  waits         " + wait));

@@ -46,12 +46,11 @@ public record StatusView(StatusDocument document, boolean coloured) {
     addLocalHealthAndWaits(lines);
     document
         .quorum()
-        .ifPresent(
-            quorum -> {
-              String prefix = quorum.present() ? "quorum: " : "no quorum: ";
-              lines.add(prefix + quorum.detail());
-              lines.add("");
-            });
+        .ifPresent(quorum -> {
+          String prefix = quorum.present() ? "quorum: " : "no quorum: ";
+          lines.add(prefix + quorum.detail());
+          lines.add("");
+        });
     addGroups(lines);
     new DatabaseView(document, coloured).addTables(lines);
     addTableIfNotEmpty(AddressTable.addressRows(document.addresses(), document.labels()), lines);
@@ -197,18 +196,17 @@ public record StatusView(StatusDocument document, boolean coloured) {
   private void addBalancer(StringJoiner lines) {
     document
         .balancer()
-        .ifPresent(
-            it -> {
-              String idle =
-                  it.withoutServer().isEmpty()
-                      ? "all have servers"
-                      : it.withoutServer().size() + " without a server";
-              lines.add("");
-              lines.add(
-                  colourize(BOLD, "LOAD BALANCER")
-                      + "  %d services, %s".formatted(it.services(), idle));
-              it.notes().forEach(note -> lines.add("  note: " + note));
-            });
+        .ifPresent(it -> {
+          String idle =
+              it.withoutServer().isEmpty()
+                  ? "all have servers"
+                  : it.withoutServer().size() + " without a server";
+          lines.add("");
+          lines.add(
+              colourize(BOLD, "LOAD BALANCER")
+                  + "  %d services, %s".formatted(it.services(), idle));
+          it.notes().forEach(note -> lines.add("  note: " + note));
+        });
   }
 
   @SuppressWarnings("ReferenceEquality") // The same object is meant.

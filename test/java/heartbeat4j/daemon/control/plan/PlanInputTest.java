@@ -72,9 +72,9 @@ class PlanInputTest {
   void monitorOfAnOlderDaemonHasNoMethodAndOneWithAUrlKeepsIt() {
     String monitor =
         """
-                "monitors":[{"group":{"text":"web"},"resource":[],"interval":"PT5S",\
-                "timeout":"PT3S","fall":2,"rise":1,"restarts":1,"grace":"PT0S"%s}]\
-                """;
+        "monitors":[{"group":{"text":"web"},"resource":[],"interval":"PT5S",\
+        "timeout":"PT3S","fall":2,"rise":1,"restarts":1,"grace":"PT0S"%s}]\
+        """;
 
     List<Monitor.Method> methods =
         Stream.of("", ",\"method\":\"URL\"")

@@ -43,9 +43,9 @@ public final class StatusEditor {
     boolean here = owner.equals("primary");
     String group =
         """
-                {name:'%s',preferred:primary,claimed:%s,state:%s,reason:'the reason',
-                standing:{owners:[%s],words:''},resources:%s,ageMillis:10800000}
-                """
+        {name:'%s',preferred:primary,claimed:%s,state:%s,reason:'the reason',
+        standing:{owners:[%s],words:''},resources:%s,ageMillis:10800000}
+        """
             .formatted(
                 resources.getFirst(),
                 here,

@@ -389,10 +389,9 @@ class ReplicatedStatusTest {
     String actual =
         cluster.document().problems().stream()
             .filter(it -> it.code() != Code.NODE_DEAD)
-            .map(
-                it ->
-                    "%s %s: %s\n  %s\n"
-                        .formatted(it.severity().id(), it.code().id(), it.text(), it.nextStep()))
+            .map(it ->
+                "%s %s: %s\n  %s\n"
+                    .formatted(it.severity().id(), it.code().id(), it.text(), it.nextStep()))
             .collect(Collectors.joining());
     assertEquals(expected, actual.replace("database " + NAME + ": ", "").replace(NAME, "NAME"));
   }

@@ -87,11 +87,10 @@ class ReplicationCodecTest {
       Optional<ReplicationCodec.Addressed> decoded = ReplicationCodec.decode(fields);
 
       rejected += decoded.isEmpty() ? 1 : 0;
-      decoded.ifPresent(
-          it ->
-              assertEquals(
-                  decoded,
-                  ReplicationCodec.decode(ReplicationCodec.encode(it.database(), it.message()))));
+      decoded.ifPresent(it ->
+          assertEquals(
+              decoded,
+              ReplicationCodec.decode(ReplicationCodec.encode(it.database(), it.message()))));
     }
     assertTrue(rejected > RUNS, "rejected " + rejected);
   }
@@ -99,10 +98,8 @@ class ReplicationCodecTest {
   @Test
   void reportWithoutChecksOrWithThoseOfALaterReleaseIsRead() {
     List<Message.Text> fields = new ArrayList<>(ReplicationCodec.encode(DATABASE, report("")));
-    fields.removeIf(
-        it ->
-            it.name()
-                .matches("r_(unmet.|cause.|remedy.|command.|checksums|faults|objects|settings)"));
+    fields.removeIf(it ->
+        it.name().matches("r_(unmet.|cause.|remedy.|command.|checksums|faults|objects|settings)"));
     assertEquals(ServerReadiness.NONE, readinessIn(fields));
 
     fields.add(new Message.Text("r_unmet0", "LATER"));
@@ -223,10 +220,9 @@ class ReplicationCodecTest {
         .ints(random.nextInt(4), 0, 1 << 16)
         .forEach(it -> settings.put(it, it % 2 == 0 ? "" : "work_mem"));
     return new ServerReadiness(
-        Stream.generate(
-                () ->
-                    new UnmetCondition(
-                        kinds[random.nextInt(kinds.length)], text(), new NextStep(text(), text())))
+        Stream.generate(() ->
+                new UnmetCondition(
+                    kinds[random.nextInt(kinds.length)], text(), new NextStep(text(), text())))
             .limit(random.nextInt(3))
             .toList(),
         checksums,

@@ -46,9 +46,8 @@ public record ClientMessage(List<Field> fields) {
   /** The first field of that name; empty if it is missing or not text. */
   public Optional<String> text(String name) {
     return field(name)
-        .flatMap(
-            value ->
-                value instanceof Field.Text(String text) ? Optional.of(text) : Optional.empty());
+        .flatMap(value ->
+            value instanceof Field.Text(String text) ? Optional.of(text) : Optional.empty());
   }
 
   Optional<Field.Value> field(String name) {

@@ -104,11 +104,10 @@ public final class ClientSocket implements AutoCloseable {
     }
     Optional<ClientChannel> evicted = ConnectionSlot.selectForEviction(connections);
     clientListener.warn("more than " + CLIENTS_MAX + " client programs: one was disconnected");
-    evicted.ifPresent(
-        clientChannel -> {
-          connections.remove(clientChannel);
-          clientChannel.abort();
-        });
+    evicted.ifPresent(clientChannel -> {
+      connections.remove(clientChannel);
+      clientChannel.abort();
+    });
     return evicted.isPresent();
   }
 

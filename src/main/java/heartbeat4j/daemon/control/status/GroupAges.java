@@ -112,12 +112,9 @@ public final class GroupAges {
         before.beforeAdoption().or(() -> Optional.of(before).filter(_ -> membersChange));
     return earlier
         .filter(it -> it.placement().equals(placement))
-        .orElseGet(
-            () ->
-                new Entry(
-                    placement,
-                    now,
-                    earlier.filter(it -> mayBeAdoption(it.placement(), placement))));
+        .orElseGet(() ->
+            new Entry(
+                placement, now, earlier.filter(it -> mayBeAdoption(it.placement(), placement))));
   }
 
   private static boolean mayBeAdoption(GroupPlacement from, GroupPlacement to) {

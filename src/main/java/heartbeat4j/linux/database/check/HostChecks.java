@@ -110,14 +110,13 @@ public record HostChecks(PostgresqlCluster cluster, NodeName self) {
     }
     new DiskLayout(cluster)
         .findMissingLog()
-        .map(
-            it ->
-                new UnmetCondition(
-                    UnmetCondition.Kind.LOG_MISSING,
-                    "pg_wal leads to " + it,
-                    ("on %2$s, mount the volume of %1$s; only if the log is lost, create that"
-                            + " directory")
-                        .formatted(it, self)))
+        .map(it ->
+            new UnmetCondition(
+                UnmetCondition.Kind.LOG_MISSING,
+                "pg_wal leads to " + it,
+                ("on %2$s, mount the volume of %1$s; only if the log is lost, create that"
+                        + " directory")
+                    .formatted(it, self)))
         .ifPresent(unmet::add);
     unmet.addAll(findOverrides());
     new ArchiveBacklog(cluster).findOverdue(self).ifPresent(unmet::add);
@@ -200,12 +199,9 @@ public record HostChecks(PostgresqlCluster cluster, NodeName self) {
     }
     return settings
         .findConflict(data == Data.REPLICA)
-        .map(
-            it ->
-                new UnmetCondition(
-                    UnmetCondition.Kind.SETTINGS_NOT_APPLICABLE,
-                    it,
-                    "correct that file on " + self));
+        .map(it ->
+            new UnmetCondition(
+                UnmetCondition.Kind.SETTINGS_NOT_APPLICABLE, it, "correct that file on " + self));
   }
 
   private UnmetCondition unwritable(ManagedSettings settings, String cause) {

@@ -149,10 +149,9 @@ public final class ReadinessChecks {
     new HostChecks(cluster, members.self()).trySettings(inputs.data).ifPresent(unmet::add);
     new DiskLayout(cluster)
         .findMountInTheWay()
-        .map(
-            it ->
-                new UnmetCondition(
-                    UnmetCondition.Kind.COPY_IMPOSSIBLE, it, DiskLayout.SUPPORTED_LAYOUT))
+        .map(it ->
+            new UnmetCondition(
+                UnmetCondition.Kind.COPY_IMPOSSIBLE, it, DiskLayout.SUPPORTED_LAYOUT))
         .ifPresent(unmet::add);
     // The server would hang on an include such as a FIFO, which trySettings has reported.
     if (inputs.server.isEmpty() || !cluster.config().defects().isEmpty()) {

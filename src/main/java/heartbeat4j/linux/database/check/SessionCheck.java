@@ -154,9 +154,8 @@ public record SessionCheck(
             };
         checksums.put(aspect, checksum(key.get(), facts.toString()));
       }
-      values.forEach(
-          (name, value) ->
-              settings.put((int) checksum(key.get(), name + "=" + value) & 0xffff, name));
+      values.forEach((name, value) ->
+          settings.put((int) checksum(key.get(), name + "=" + value) & 0xffff, name));
     }
     List<String> databases = select(rows, "database").stream().map(List::getLast).toList();
     return new Findings(findUnmetConditions(rows), checksums, settings, databases);

@@ -16,30 +16,30 @@ final class SettingConflicts {
   static final String WITH_MEMORY =
       FUTURE
           + """
-      SELECT 'memory', name || ' = ' || upper(value) || ' exceeds the memory of the host'
-      FROM future WHERE name = 'shared_buffers' AND CASE
-          WHEN value ~ '^[0-9]{1,10}$' THEN value::bigint * 8192
-          WHEN value ~ '^[0-9]{1,6} *[kmgt]b$' THEN pg_size_bytes(value) END
-        > (SELECT 1024 * sum(size[1]::bigint) FROM regexp_matches(
-          pg_read_file('/proc/meminfo', 0, 4096, true), '(?:Mem|Swap)Total: *([0-9]+)', 'g') size);
-      """;
+          SELECT 'memory', name || ' = ' || upper(value) || ' exceeds the memory of the host'
+          FROM future WHERE name = 'shared_buffers' AND CASE
+              WHEN value ~ '^[0-9]{1,10}$' THEN value::bigint * 8192
+              WHEN value ~ '^[0-9]{1,6} *[kmgt]b$' THEN pg_size_bytes(value) END
+            > (SELECT 1024 * sum(size[1]::bigint) FROM regexp_matches(
+              pg_read_file('/proc/meminfo', 0, 4096, true), '(?:Mem|Swap)Total: *([0-9]+)', 'g') size);
+          """;
 
   /** Lists each value with which the server would not start, because its data has too much. */
   static final String WITH_DATA =
       FUTURE
           + """
-      , used (name, objects, number) AS (VALUES
-        ('wal_level', 'logical replication slots', (SELECT count(*) FROM pg_replication_slots
-          WHERE slot_type = 'logical' AND NOT temporary)),
-        ('max_replication_slots', 'replication slots',
-          (SELECT count(*) FROM pg_replication_slots WHERE NOT temporary)),
-        ('max_prepared_transactions', 'prepared transactions',
-          (SELECT count(*) FROM pg_prepared_xacts)))
-      SELECT 'conflict', name || ' = ' || value || ' is too low for its ' || objects
-      FROM future JOIN used USING (name) WHERE number > CASE
-        WHEN value ~ '^[0-9]{1,9}$' THEN value::int WHEN value = 'logical' THEN number
-        WHEN name = 'wal_level' THEN 0 END;
-      """;
+          , used (name, objects, number) AS (VALUES
+            ('wal_level', 'logical replication slots', (SELECT count(*) FROM pg_replication_slots
+              WHERE slot_type = 'logical' AND NOT temporary)),
+            ('max_replication_slots', 'replication slots',
+              (SELECT count(*) FROM pg_replication_slots WHERE NOT temporary)),
+            ('max_prepared_transactions', 'prepared transactions',
+              (SELECT count(*) FROM pg_prepared_xacts)))
+          SELECT 'conflict', name || ' = ' || value || ' is too low for its ' || objects
+          FROM future JOIN used USING (name) WHERE number > CASE
+            WHEN value ~ '^[0-9]{1,9}$' THEN value::int WHEN value = 'logical' THEN number
+            WHEN name = 'wal_level' THEN 0 END;
+          """;
 
   /**
    * Finds the rule that would refuse replication from the address of the parameter, although the

@@ -72,10 +72,9 @@ public record PostgresqlCluster(
     // Root may own an empty directory that the operator has created, or an unused mount point.
     FileUser owner =
         findOwner(data, instance.configFile())
-            .orElseThrow(
-                () ->
-                    new IOException(
-                        "cluster " + instance + " belongs to root, which PostgreSQL refuses"));
+            .orElseThrow(() ->
+                new IOException(
+                    "cluster " + instance + " belongs to root, which PostgreSQL refuses"));
     // Otherwise the configuration's owner could choose as whom the programs run.
     List<Object> configOwners =
         List.of(

@@ -101,10 +101,9 @@ public record PostgresqlConfig(
     return RECOVERY_TARGETS.stream()
         .flatMap(name -> find(name).stream())
         .filter(it -> !it.value().isEmpty())
-        .map(
-            it ->
-                "%s in %s would discard commits; remove it there, and restart PostgreSQL"
-                    .formatted(it.name(), it.file()))
+        .map(it ->
+            "%s in %s would discard commits; remove it there, and restart PostgreSQL"
+                .formatted(it.name(), it.file()))
         .findFirst();
   }
 

@@ -154,10 +154,9 @@ public record ServerSample(
       named.stream()
           .filter(it -> it.ownRole && !node.equals(members.self()))
           .findFirst()
-          .map(
-              it ->
-                  new DatabaseState.Session(
-                      node, it.streaming, it.synchronous, it.sent, it.flushed, it.replayed))
+          .map(it ->
+              new DatabaseState.Session(
+                  node, it.streaming, it.synchronous, it.sent, it.flushed, it.replayed))
           .ifPresent(sessions::add);
     }
     return new DatabaseState.Primary(

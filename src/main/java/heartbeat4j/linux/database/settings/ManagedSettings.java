@@ -108,10 +108,9 @@ public final class ManagedSettings {
             .dropWhile(it -> !it.file().equals(own))
             .filter(it -> it.name().equals(STANDBY_NAMES) && !it.file().equals(own))
             .filter(it -> !it.file().endsWith(PostgresqlConfig.AUTO_FILE))
-            .map(
-                it ->
-                    "%s in %s overrides %s; remove it there"
-                        .formatted(it.name(), it.file(), SYNCHRONOUS))
+            .map(it ->
+                "%s in %s overrides %s; remove it there"
+                    .formatted(it.name(), it.file(), SYNCHRONOUS))
             .findFirst();
     return replica ? override.or(config::findRecoveryTarget) : override;
   }

@@ -115,10 +115,8 @@ public record SharedFiles(PostgresqlCluster cluster) {
       return shared ? text : "";
     }
     return text.lines()
-        .filter(
-            it ->
-                PostgresqlConfig.parseLine(it, path).filter(SharedFiles::isManaged).isEmpty()
-                    == shared)
+        .filter(it ->
+            PostgresqlConfig.parseLine(it, path).filter(SharedFiles::isManaged).isEmpty() == shared)
         .map(it -> it + "\n")
         .collect(joining());
   }

@@ -162,11 +162,10 @@ public final class SetupSurvey {
         .find("listen_addresses")
         .filter(it -> it.file().endsWith(PostgresqlConfig.AUTO_FILE))
         .filter(it -> !ListenAddresses.parse(it.value()).limitingEntries().isEmpty())
-        .ifPresent(
-            _ ->
-                obstacles.add(
-                    "ALTER SYSTEM has set listen_addresses to this host's addresses, which a copy"
-                        + " would inherit; set it to '*'"));
+        .ifPresent(_ ->
+            obstacles.add(
+                "ALTER SYSTEM has set listen_addresses to this host's addresses, which a copy"
+                    + " would inherit; set it to '*'"));
     if (cluster.instance().usesSystemd() && cluster.instance().name().contains("-")) {
       obstacles.add("Debian's systemd unit cannot start a cluster with a dash in its name");
     }

@@ -182,15 +182,11 @@ public record DatabaseStatus(
 
   /** For example "alice keeps up to 18.0 GiB of log for bob". */
   public Optional<String> describeKeptLog() {
-    return keptLog.flatMap(
-        kept ->
-            record.map(
-                it ->
-                    "%s keeps up to %s of log for %s"
-                        .formatted(
-                            it.primary(),
-                            formatBytes(kept.bytes()),
-                            String.join(", ", kept.nodes()))));
+    return keptLog.flatMap(kept ->
+        record.map(it ->
+            "%s keeps up to %s of log for %s"
+                .formatted(
+                    it.primary(), formatBytes(kept.bytes()), String.join(", ", kept.nodes()))));
   }
 
   /** For example "512 B" or "1.5 MiB". */

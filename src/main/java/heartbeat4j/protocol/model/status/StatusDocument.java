@@ -342,11 +342,10 @@ public record StatusDocument(
     public Optional<String> describeMonitor() {
       return monitor
           .filter(it -> !it.equals(UNMONITORED) || ResourceIdentity.isService(Resource.parse(text)))
-          .map(
-              it ->
-                  it.equals(UNMONITORED) || it.equals(Monitor.Method.STATUS.word())
-                      ? it
-                      : "status and " + it);
+          .map(it ->
+              it.equals(UNMONITORED) || it.equals(Monitor.Method.STATUS.word())
+                  ? it
+                  : "status and " + it);
     }
   }
 

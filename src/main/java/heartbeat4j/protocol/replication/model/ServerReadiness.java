@@ -69,11 +69,10 @@ public record ServerReadiness(
     SortedMap<Integer, String> reported = new TreeMap<>();
     for (ServerReadiness other : others) {
       if (differencesFrom(other).contains(Aspect.SETTINGS)) {
-        settings.forEach(
-            (hash, name) -> {
-              boolean lacked = !other.settings.isEmpty() && !other.settings.containsKey(hash);
-              reported.put(hash, lacked ? name : reported.getOrDefault(hash, ""));
-            });
+        settings.forEach((hash, name) -> {
+          boolean lacked = !other.settings.isEmpty() && !other.settings.containsKey(hash);
+          reported.put(hash, lacked ? name : reported.getOrDefault(hash, ""));
+        });
       }
     }
     return new ServerReadiness(unmet, checksums, catalogFaults, reported);

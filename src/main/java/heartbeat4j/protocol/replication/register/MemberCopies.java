@@ -46,25 +46,23 @@ public final class MemberCopies {
 
   SortedMap<NodeName, Long> idsWhere(Predicate<Ballot> accepted) {
     SortedMap<NodeName, Long> ids = new TreeMap<>();
-    byMember.forEach(
-        (member, shown) -> {
-          if (accepted.test(shown.accepted())) {
-            ids.put(member, shown.id());
-          }
-        });
+    byMember.forEach((member, shown) -> {
+      if (accepted.test(shown.accepted())) {
+        ids.put(member, shown.id());
+      }
+    });
     return ids;
   }
 
   /** The members whose copy is not one of these voters, or is older than the ballot. */
   SortedSet<NodeName> findLacking(Map<NodeName, Long> voters, Ballot ballot) {
     SortedSet<NodeName> lacking = new TreeSet<>();
-    byMember.forEach(
-        (member, shown) -> {
-          Long voter = voters.get(member);
-          if (voter == null || voter != shown.id() || ballot.isHigherThan(shown.accepted())) {
-            lacking.add(member);
-          }
-        });
+    byMember.forEach((member, shown) -> {
+      Long voter = voters.get(member);
+      if (voter == null || voter != shown.id() || ballot.isHigherThan(shown.accepted())) {
+        lacking.add(member);
+      }
+    });
     return lacking;
   }
 

@@ -70,10 +70,9 @@ public final class DatabaseAssessment {
         .flatMap(it -> facts.reportOf(it.primary()))
         .map(it -> it.keptLog())
         .filter(it -> facts.isPrimaryRunning() && it.bytes() > 0 && !it.nodes().isEmpty())
-        .map(
-            it ->
-                new DatabaseStatus.Retention(
-                    it.bytes(), it.nodes().stream().map(NodeName::text).toList()));
+        .map(it ->
+            new DatabaseStatus.Retention(
+                it.bytes(), it.nodes().stream().map(NodeName::text).toList()));
   }
 
   private String summarize() {

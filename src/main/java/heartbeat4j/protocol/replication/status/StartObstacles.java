@@ -148,12 +148,8 @@ record StartObstacles(DatabaseFacts facts) {
     String details =
         facts.namedNodes().stream()
             .filter(it -> !facts.eligibilityOf(it).orElse(true))
-            .map(
-                it ->
-                    facts
-                        .obstacleOf(it)
-                        .map(unmet -> unmet.describe(it))
-                        .orElse(facts.detailOf(it)))
+            .map(it ->
+                facts.obstacleOf(it).map(unmet -> unmet.describe(it)).orElse(facts.detailOf(it)))
             .filter(it -> !it.isEmpty())
             .collect(Collectors.joining("; "));
     NextStep remedies =

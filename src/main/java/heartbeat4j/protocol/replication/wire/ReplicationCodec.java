@@ -249,11 +249,10 @@ public final class ReplicationCodec {
   private static String formatSettings(SortedMap<Integer, String> settings, int lengthMax) {
     StringBuilder text = new StringBuilder();
     settings.forEach((hash, _) -> text.append(HexFormat.of().toHexDigits(hash, HASH_DIGITS)));
-    settings.forEach(
-        (hash, name) -> {
-          String pair = " " + Words.of(hash) + " " + Words.of(name);
-          text.append(name.isEmpty() || text.length() + pair.length() > lengthMax ? "" : pair);
-        });
+    settings.forEach((hash, name) -> {
+      String pair = " " + Words.of(hash) + " " + Words.of(name);
+      text.append(name.isEmpty() || text.length() + pair.length() > lengthMax ? "" : pair);
+    });
     return text.length() > lengthMax ? "" : text.toString();
   }
 

@@ -585,14 +585,13 @@ public final class AddressMachine {
   public Optional<AddressStatus> status(Vip vip) {
     return context
         .findEntry(vip)
-        .map(
-            it ->
-                new AddressStatus(
-                    it.isLeaseManaged(),
-                    leases.leaseSeconds(),
-                    it.renewedAt,
-                    it.losses,
-                    it.renewalError,
-                    unavailable.skipReason(vip)));
+        .map(it ->
+            new AddressStatus(
+                it.isLeaseManaged(),
+                leases.leaseSeconds(),
+                it.renewedAt,
+                it.losses,
+                it.renewalError,
+                unavailable.skipReason(vip)));
   }
 }

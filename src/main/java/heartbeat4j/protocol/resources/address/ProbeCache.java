@@ -143,13 +143,12 @@ final class ProbeCache {
   void sendDueProbes(Moment now) {
     emitProbeBatches(AddressAction.Purpose.START);
     if (now.hasReached(wakeAt())) {
-      prefetchAt.forEach(
-          (group, at) ->
-              context
-                  .addressPolicy
-                  .probe()
-                  .filter(_ -> now.hasReached(at))
-                  .ifPresent(time -> enqueueProbes(now, group, context.vipsToAdd(group), time)));
+      prefetchAt.forEach((group, at) ->
+          context
+              .addressPolicy
+              .probe()
+              .filter(_ -> now.hasReached(at))
+              .ifPresent(time -> enqueueProbes(now, group, context.vipsToAdd(group), time)));
       prefetchAt.values().removeIf(now::hasReached);
       emitProbeBatches(AddressAction.Purpose.PREFETCH);
     }

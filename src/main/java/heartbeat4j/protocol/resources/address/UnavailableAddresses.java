@@ -130,13 +130,12 @@ final class UnavailableAddresses {
     }
     List<Vip> inUse = new ArrayList<>();
     List<Vip> withoutInterface = new ArrayList<>();
-    blockers.forEach(
-        (group, it) -> {
-          if (context.cluster.wantsGroup(group)
-              && context.host.interfaceDownReason(it.vip()).isEmpty()) {
-            (it.inUse() ? inUse : withoutInterface).add(it.vip());
-          }
-        });
+    blockers.forEach((group, it) -> {
+      if (context.cluster.wantsGroup(group)
+          && context.host.interfaceDownReason(it.vip()).isEmpty()) {
+        (it.inUse() ? inUse : withoutInterface).add(it.vip());
+      }
+    });
     for (Skipped it : skipped.values()) {
       if (now.hasReached(it.nextProbe)) {
         it.nextProbe = now.plus(PAUSE);
@@ -162,16 +161,15 @@ final class UnavailableAddresses {
   }
 
   private void onProbed(Vip vip, ProbeResult result) {
-    blockers.forEach(
-        (group, it) -> {
-          if (result.hasFoundNoHost() && it.vip().id().equals(vip.id())) {
-            String reason =
-                it.inUse()
-                    ? "no other host answers for its address %s any more".formatted(vip)
-                    : "an interface is now available for its address " + vip;
-            context.reportToNode(new Event.StartUnblocked(group, reason));
-          }
-        });
+    blockers.forEach((group, it) -> {
+      if (result.hasFoundNoHost() && it.vip().id().equals(vip.id())) {
+        String reason =
+            it.inUse()
+                ? "no other host answers for its address %s any more".formatted(vip)
+                : "an interface is now available for its address " + vip;
+        context.reportToNode(new Event.StartUnblocked(group, reason));
+      }
+    });
     Skipped it = skipped.get(vip.id());
     if (it != null && (result.hasFoundNoHost() || result instanceof ProbeResult.Failed)) {
       it.available = true;

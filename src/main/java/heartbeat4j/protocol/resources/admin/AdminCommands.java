@@ -43,9 +43,8 @@ public record AdminCommands(Policy policy, boolean sameFiles, Administration adm
         opponent
             .filter(_ -> changesWhenFencingResumes(key.get(), command))
             .map(it -> describeFenceRace(it, command))
-            .or(
-                () ->
-                    command.on() ? switchOnRefusal(now, key.get(), heartbeat3) : Optional.empty());
+            .or(() ->
+                command.on() ? switchOnRefusal(now, key.get(), heartbeat3) : Optional.empty());
     if (refusal.isPresent()) {
       return new Answer(/* accepted= */ false, refusal.get());
     }

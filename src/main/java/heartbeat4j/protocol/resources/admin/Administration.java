@@ -546,13 +546,11 @@ public final class Administration {
             (group, state) -> transitions.add(new Transition(group, policy.get().self(), state)));
     for (Peer peer : peers) {
       reportedTransitions(peer)
-          .forEach(
-              (id, state) ->
-                  scopes
-                      .targets()
-                      .findGroup(id)
-                      .ifPresent(
-                          it -> transitions.add(new Transition(it.name(), peer.name(), state))));
+          .forEach((id, state) ->
+              scopes
+                  .targets()
+                  .findGroup(id)
+                  .ifPresent(it -> transitions.add(new Transition(it.name(), peer.name(), state))));
     }
     return transitions;
   }
@@ -571,10 +569,8 @@ public final class Administration {
     boolean complete =
         peers.stream()
             .map(Administration::reportedTransitions)
-            .allMatch(
-                it ->
-                    it.size() < AdminReport.TRANSITIONS_MAX
-                        || it.containsValue(GroupState.STOPPED));
+            .allMatch(it ->
+                it.size() < AdminReport.TRANSITIONS_MAX || it.containsValue(GroupState.STOPPED));
     return new AdminView(
         activeSettingViews(now),
         peersWithOtherSettings().stream().map(NodeName::text).toList(),
@@ -583,10 +579,9 @@ public final class Administration {
         restrictions.disabled().stream().map(GroupName::text).toList(),
         !awaitedNodes.isEmpty(),
         transitions().stream()
-            .map(
-                it ->
-                    new AdminView.Transition(
-                        it.group.text(), it.node.text(), OpenEnum.of(GroupStatus.of(it.state))))
+            .map(it ->
+                new AdminView.Transition(
+                    it.group.text(), it.node.text(), OpenEnum.of(GroupStatus.of(it.state))))
             .toList(),
         complete);
   }

@@ -90,10 +90,8 @@ final class Maintenance {
   void probeAllIfSettingDropped() {
     if (stages
         .keySet()
-        .removeIf(
-            id ->
-                !id.equals(GroupTargets.CLUSTER_ID)
-                    && scopes.store().findMaintenance(id).isEmpty())) {
+        .removeIf(id ->
+            !id.equals(GroupTargets.CLUSTER_ID) && scopes.store().findMaintenance(id).isEmpty())) {
       stages.putIfAbsent(GroupTargets.CLUSTER_ID, Stage.ENDED);
       restartProbes();
     }

@@ -120,11 +120,10 @@ record SettingScopes(GroupTargets targets, SettingStore store) {
     return targets.linesCoveredBy(reduced).stream()
         .filter(line -> !unit.contains(line))
         .findFirst()
-        .map(
-            line ->
-                firstDisabledResource(reduced, line)
-                    .map(GroupTargets::targetOf)
-                    .orElseGet(() -> targets.targetOf(line.name())))
+        .map(line ->
+            firstDisabledResource(reduced, line)
+                .map(GroupTargets::targetOf)
+                .orElseGet(() -> targets.targetOf(line.name())))
         .map(target -> reduced.withKey(new AdminSetting.SettingKey(kind, target)));
   }
 }

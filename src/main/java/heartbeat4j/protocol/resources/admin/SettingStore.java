@@ -112,11 +112,8 @@ final class SettingStore {
     boolean active =
         entries.values().stream()
             .map(Entry::setting)
-            .anyMatch(
-                it ->
-                    it.on()
-                        && it.version() == setting.version()
-                        && it.node().equals(setting.node()));
+            .anyMatch(it ->
+                it.on() && it.version() == setting.version() && it.node().equals(setting.node()));
     return !active
         && find(setting.key()).filter(it -> AdminSetting.BY_AGE.compare(it, setting) > 0).isEmpty();
   }

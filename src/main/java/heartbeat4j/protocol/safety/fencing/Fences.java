@@ -222,13 +222,12 @@ public final class Fences {
     return policy.get().nodes().stream()
         .filter(node -> !node.equals(victim.name()) && mayFence(now, node))
         // A node that does not receive the victim's request does not act on it.
-        .filter(
-            node ->
-                !victim.requestsFencing()
-                    || electorate
-                        .findPeer(node)
-                        .filter(it -> it.missesHeartbeatsOf(victim.name()))
-                        .isEmpty())
+        .filter(node ->
+            !victim.requestsFencing()
+                || electorate
+                    .findPeer(node)
+                    .filter(it -> it.missesHeartbeatsOf(victim.name()))
+                    .isEmpty())
         .findFirst();
   }
 
@@ -265,11 +264,8 @@ public final class Fences {
     return (!policy.get().quorum().isWitness(member.name()) || isUnaccounted(member))
         && (policy.get().fenceDevice().isPresent()
             || missingProtection(member).isPresent()
-            || electorate.anyPeerMatches(
-                each ->
-                    each != member
-                        && each.isLiveMember()
-                        && each.peer().fencingState().hasDevice()));
+            || electorate.anyPeerMatches(each ->
+                each != member && each.isLiveMember() && each.peer().fencingState().hasDevice()));
   }
 
   /**
@@ -285,9 +281,8 @@ public final class Fences {
     return electorate
         .memberChange()
         .strongerProtectionOf(member.name())
-        .filter(
-            it ->
-                it != ProtectionLevel.SELF_FENCE || PeerWatchdogs.isSilentWithoutWatchdog(member));
+        .filter(it ->
+            it != ProtectionLevel.SELF_FENCE || PeerWatchdogs.isSilentWithoutWatchdog(member));
   }
 
   private boolean isUnaccounted(PeerOwnershipState member) {
@@ -460,9 +455,8 @@ public final class Fences {
     int peerGroupCount = groupsHeldBy.applyAsInt(member);
     Duration wait =
         pairDelay
-            .map(
-                it ->
-                    it.compute(now, device, member.asOnlyPeer(), heldGroups.size(), peerGroupCount))
+            .map(it ->
+                it.compute(now, device, member.asOnlyPeer(), heldGroups.size(), peerGroupCount))
             .orElse(Duration.ZERO);
     FenceLog.logDelayedFencing(outbox, device, member.name(), wait);
     fence.schedule(now.plus(wait), FenceLog.REASON_DEAD, FenceLog.delayReason(wait));
@@ -519,12 +513,11 @@ public final class Fences {
     Optional<PeerOwnershipState> member =
         electorate
             .findPeer(node)
-            .filter(
-                it ->
-                    it.awaitsFence()
-                        || awaitReasonOf(it).isPresent()
-                        || voting.watchdog().needsManualFenceConfirm(it)
-                        || (it.peer().isDead() && isUnaccounted(it)));
+            .filter(it ->
+                it.awaitsFence()
+                    || awaitReasonOf(it).isPresent()
+                    || voting.watchdog().needsManualFenceConfirm(it)
+                    || (it.peer().isDead() && isUnaccounted(it)));
     if (member.isEmpty()) {
       return FenceLog.noPendingFenceRefusal(node);
     }

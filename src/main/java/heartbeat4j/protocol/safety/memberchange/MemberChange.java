@@ -216,11 +216,8 @@ public final class MemberChange {
       return former.isMajority(agreeing);
     }
     return former.nodes().stream()
-        .allMatch(
-            node ->
-                ledger.isRemoved(node)
-                    ? view.liveHeartbeat(node).isEmpty()
-                    : agreeing.contains(node));
+        .allMatch(node ->
+            ledger.isRemoved(node) ? view.liveHeartbeat(node).isEmpty() : agreeing.contains(node));
   }
 
   /**
@@ -374,9 +371,8 @@ public final class MemberChange {
       SortedMap<NodeName, Generation> known) {
     SortedMap<NodeName, Generation> generations = new TreeMap<>(known);
     unaccountedNodes()
-        .forEach(
-            node ->
-                generations.merge(node, ledger.peerRecord(node).generation(), MemberView::newerOf));
+        .forEach(node ->
+            generations.merge(node, ledger.peerRecord(node).generation(), MemberView::newerOf));
     return generations;
   }
 
@@ -418,9 +414,8 @@ public final class MemberChange {
     }
     unaccountedNodes().stream()
         .filter(node -> view.liveHeartbeat(node).isEmpty())
-        .forEach(
-            node ->
-                ledger.putPeerRecord(node, ledger.peerRecord(node).withActivity(Activity.IDLE)));
+        .forEach(node ->
+            ledger.putPeerRecord(node, ledger.peerRecord(node).withActivity(Activity.IDLE)));
     List.copyOf(ledger.peersOmittingThisNode()).forEach(ledger::removeOmittingPeer);
     acceptedByOperator = true;
     return CommandResult.accepted();
@@ -538,9 +533,8 @@ public final class MemberChange {
       if (list.quorum()) {
         List<Moment> answers =
             list.nodes().stream()
-                .map(
-                    node ->
-                        node.equals(policy.get().self()) ? Moment.NEVER : answeredAt.apply(node))
+                .map(node ->
+                    node.equals(policy.get().self()) ? Moment.NEVER : answeredAt.apply(node))
                 .sorted(Collections.reverseOrder())
                 .toList();
         oldest = Moment.earlier(oldest, answers.get(list.majoritySize() - 1));
@@ -593,12 +587,10 @@ public final class MemberChange {
     return view.liveHeartbeats().stream()
         .filter(MemberHeartbeat::mayHoldGroups)
         .map(MemberHeartbeat::sender)
-        .filter(
-            owner ->
-                ledger.effectiveLists().stream()
-                    .anyMatch(
-                        list ->
-                            list.quorum() && list.mayOwnGroups(owner) && !list.isMajority(others)))
+        .filter(owner ->
+            ledger.effectiveLists().stream()
+                .anyMatch(
+                    list -> list.quorum() && list.mayOwnGroups(owner) && !list.isMajority(others)))
         .findFirst();
   }
 

@@ -59,9 +59,8 @@ record MemberObstacles(NodeName self, MemberLedger ledger, MemberView view) {
           : Optional.empty();
     }
     return live.filter(view::hasDifferentSettings)
-        .map(
-            heartbeat ->
-                new MemberObstacle(Kind.MEMBERS_DIFFER, node, describeDifference(heartbeat)));
+        .map(heartbeat ->
+            new MemberObstacle(Kind.MEMBERS_DIFFER, node, describeDifference(heartbeat)));
   }
 
   private static MemberObstacle removedNodeObstacle(NodeName node) {
@@ -97,12 +96,9 @@ record MemberObstacles(NodeName self, MemberLedger ledger, MemberView view) {
 
   private List<NodeName> nodesAwaitedBy(MemberHeartbeat heartbeat) {
     return heartbeat.unaccountedNodes().stream()
-        .filter(
-            node ->
-                !node.equals(self)
-                    && view.liveHeartbeat(node)
-                        .filter(it -> !view.hasDifferentSettings(it))
-                        .isEmpty())
+        .filter(node ->
+            !node.equals(self)
+                && view.liveHeartbeat(node).filter(it -> !view.hasDifferentSettings(it)).isEmpty())
         .toList();
   }
 

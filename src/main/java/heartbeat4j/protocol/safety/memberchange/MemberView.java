@@ -369,10 +369,8 @@ final class MemberView {
   /** A protection that the sender's groups rely on, and that this node no longer has. */
   Optional<Protection> protectionKeptOnlyByPeer(MemberHeartbeat heartbeat) {
     return ledger.droppedProtections().stream()
-        .filter(
-            it ->
-                heartbeat.hasProtection(it)
-                    && ledger.configuredList().mayOwnGroups(heartbeat.sender()))
+        .filter(it ->
+            heartbeat.hasProtection(it) && ledger.configuredList().mayOwnGroups(heartbeat.sender()))
         .findFirst();
   }
 

@@ -297,13 +297,12 @@ public final class ConfigConsistency {
 
   /** Whether a live peer reports that it may run the group. */
   public boolean mayBeRunningOnPeer(GroupName group) {
-    return anyLivePeerMatches(
-        peer ->
-            lastHeartbeatOf(peer)
-                .report()
-                .flatMap(report -> report.findEntry(group))
-                .filter(entry -> entry.stance().mayBeRunning())
-                .isPresent());
+    return anyLivePeerMatches(peer ->
+        lastHeartbeatOf(peer)
+            .report()
+            .flatMap(report -> report.findEntry(group))
+            .filter(entry -> entry.stance().mayBeRunning())
+            .isPresent());
   }
 
   /**

@@ -118,11 +118,10 @@ final class Replacements {
   private boolean mayReplace(Resource resource, Checksums other, Set<String> otherFile) {
     return !configured.contains(other.identity())
         && checksumsOf(List.of(resource))
-            .anyMatch(
-                own ->
-                    !otherFile.contains(own.identity())
-                        && !haveDistinctRoles(
-                            own, other, otherFile, ResourceIdentity.isService(resource)));
+            .anyMatch(own ->
+                !otherFile.contains(own.identity())
+                    && !haveDistinctRoles(
+                        own, other, otherFile, ResourceIdentity.isService(resource)));
   }
 
   /**

@@ -196,12 +196,11 @@ public final class ResourceExclusion {
     return consistency
         .filesOf(peer)
         .held()
-        .filter(
-            held ->
-                replacements.mayReplaceAny(
-                    resource,
-                    held.dependencies(),
-                    claimsOf(peer, consistency.checksumsOf(resource).getLast())))
+        .filter(held ->
+            replacements.mayReplaceAny(
+                resource,
+                held.dependencies(),
+                claimsOf(peer, consistency.checksumsOf(resource).getLast())))
         .isPresent();
   }
 

@@ -141,10 +141,9 @@ public final class AdminRules {
         .filter(this::isPinnedByMaintenance)
         .findFirst()
         .map(it -> it.bundle() + " cannot move during maintenance; see ha status")
-        .or(
-            () ->
-                to.filter(restrictions.standby()::contains)
-                    .map("%1$s is in standby; run: ha online %1$s"::formatted));
+        .or(() ->
+            to.filter(restrictions.standby()::contains)
+                .map("%1$s is in standby; run: ha online %1$s"::formatted));
   }
 
   /** The restriction on the group, for status output; may be empty. */

@@ -47,14 +47,13 @@ public record Bundle(
         it -> byName.computeIfAbsent(advertisedNameOf(policy, it), _ -> new ArrayList<>()).add(it));
     Map<GroupName, OptionalInt> spreadIndexes = spreadIndexes(policy, lines);
     List<Bundle> bundles = new ArrayList<>();
-    byName.forEach(
-        (name, groups) ->
-            bundles.add(
-                new Bundle(
-                    List.of(name),
-                    ownerOrder(policy, groups),
-                    spreadIndexes.getOrDefault(name, OptionalInt.empty()),
-                    groups)));
+    byName.forEach((name, groups) ->
+        bundles.add(
+            new Bundle(
+                List.of(name),
+                ownerOrder(policy, groups),
+                spreadIndexes.getOrDefault(name, OptionalInt.empty()),
+                groups)));
     for (NodeName node : policy.nodes()) {
       if (policy.nodes().size() == 2
           && lines.stream().noneMatch(it -> it.preferredNode().equals(node))) {

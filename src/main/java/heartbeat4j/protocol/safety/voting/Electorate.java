@@ -236,13 +236,12 @@ public final class Electorate {
 
   /** Whether a peer votes for a node that is unreachable from here and may own the group. */
   boolean hasVoteForUnreachableNode(GroupName group) {
-    return anyPeerMatches(
-        voter ->
-            voter
-                .reportedVote(group)
-                .flatMap(this::findPeer)
-                .filter(it -> !it.peer().isAlive())
-                .isPresent());
+    return anyPeerMatches(voter ->
+        voter
+            .reportedVote(group)
+            .flatMap(this::findPeer)
+            .filter(it -> !it.peer().isAlive())
+            .isPresent());
   }
 
   /**

@@ -137,8 +137,7 @@ public record Eligibility(Electorate electorate, AdminRules admin, WatchdogGuard
   /** Whether any peer could take the bundle now. */
   public boolean isAnyPeerEligible(Moment now, ClaimState claim) {
     return claim.bundle().order().stream()
-        .anyMatch(
-            node ->
-                !node.equals(electorate.self()) && ineligibilityReason(now, node, claim).isEmpty());
+        .anyMatch(node ->
+            !node.equals(electorate.self()) && ineligibilityReason(now, node, claim).isEmpty());
   }
 }

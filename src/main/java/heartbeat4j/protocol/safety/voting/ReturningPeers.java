@@ -83,11 +83,10 @@ final class ReturningPeers {
         onPauseFound(now, Reclaim.ofAddresses(PAUSED));
       }
       findDoubt(member, contact)
-          .ifPresent(
-              reclaim ->
-                  claims.stream()
-                      .filter(it -> mayHaveOverlapped(member, contact, it))
-                      .forEach(it -> it.requestReclaim(reclaim)));
+          .ifPresent(reclaim ->
+              claims.stream()
+                  .filter(it -> mayHaveOverlapped(member, contact, it))
+                  .forEach(it -> it.requestReclaim(reclaim)));
       contact.generation = member.peer().generation();
       contact.at = member.peer().lastHeartbeatAt();
       contact.acknowledgedAt = member.lastContactAt();

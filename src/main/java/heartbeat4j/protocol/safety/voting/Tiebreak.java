@@ -141,12 +141,11 @@ public final class Tiebreak {
     return onlyPeer
         .filter(this::isDeadButMayRunGroups)
         .filter(it -> !mayThisNodeBeIsolated(now) && !now.hasReached(takeoverAt(it.peer())))
-        .map(
-            it ->
-                Wait.until(
-                    takeoverAt(it.peer()),
-                    subject,
-                    "%s may only be isolated; its time to stop them ends".formatted(it.name())));
+        .map(it ->
+            Wait.until(
+                takeoverAt(it.peer()),
+                subject,
+                "%s may only be isolated; its time to stop them ends".formatted(it.name())));
   }
 
   /** Whether enough tie-breakers answer, or none is configured. */

@@ -78,10 +78,9 @@ final class Voter {
   private boolean mayElectCandidate(Moment now, NodeName node, GroupName group) {
     return !electorate.memberChange().blocksStarts()
         && isFreeOfEarlierVotes(now)
-        && !electorate.anyPeerMatches(
-            it ->
-                !it.name().equals(node)
-                    && (it.stance(now, group).mayBeRunning() || it.isUnreportedSinceRestart(now)));
+        && !electorate.anyPeerMatches(it ->
+            !it.name().equals(node)
+                && (it.stance(now, group).mayBeRunning() || it.isUnreportedSinceRestart(now)));
   }
 
   /** The groups in haresources, plus any that a peer reports: its file may be newer. */
@@ -159,10 +158,9 @@ final class Voter {
     boolean runsSomewhere =
         firstByStance.containsKey(Stance.FOUND) || firstByStance.containsKey(Stance.RELEASING);
     return Optional.ofNullable(firstByStance.get(runsSomewhere ? Stance.FOUND : Stance.ASKING))
-        .filter(
-            node ->
-                !firstByStance.containsKey(Stance.RELEASING)
-                    || receivesHeartbeatsOf(node, firstByStance.get(Stance.RELEASING)));
+        .filter(node ->
+            !firstByStance.containsKey(Stance.RELEASING)
+                || receivesHeartbeatsOf(node, firstByStance.get(Stance.RELEASING)));
   }
 
   /** A candidate waits for another node's stop only if it receives that node's heartbeats. */

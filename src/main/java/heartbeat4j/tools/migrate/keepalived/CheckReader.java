@@ -227,11 +227,10 @@ final class CheckReader {
       case "misc_timeout" ->
           values
               .parseNumber(line, 0, (int) (TIMEOUT_MICROS_MAX / 1_000_000))
-              .ifPresent(
-                  seconds -> {
-                    hasMiscTimeout = seconds > 0;
-                    putSetting("checktimeout", "" + seconds, line);
-                  });
+              .ifPresent(seconds -> {
+                hasMiscTimeout = seconds > 0;
+                putSetting("checktimeout", "" + seconds, line);
+              });
       case "type" -> values.requireFirst(line, "a type").ifPresent(this::readDnsType);
       case "name" -> values.requireFirst(line, "a name").ifPresent(it -> dnsName = it.text());
       default -> {
@@ -314,12 +313,11 @@ final class CheckReader {
       switch (line.keyword()) {
         case "path" -> server.request = values.requireFirst(line, "a path").map(Word::text);
         case "virtualhost" -> {
-          virtualHost.ifPresent(
-              other ->
-                  remarks.note(
-                      other.place(),
-                      "%s: overridden by the virtualhost in the url block",
-                      other.textWithoutBlock()));
+          virtualHost.ifPresent(other ->
+              remarks.note(
+                  other.place(),
+                  "%s: overridden by the virtualhost in the url block",
+                  other.textWithoutBlock()));
           readCommonSetting(line, server.settings, values);
         }
         case "digest" -> readDigest(line);

@@ -52,10 +52,8 @@ public final class KeepalivedConfigReader {
     if (host.globals.smtpAlertVrrp.isPresent()) {
       block.children().stream()
           .filter(line -> line.keyword().equals("smtp_alert"))
-          .forEach(
-              line ->
-                  remarks.note(
-                      line, "smtp_alert: smtp_alert_vrrp overrides it for VRRP instances"));
+          .forEach(line ->
+              remarks.note(line, "smtp_alert: smtp_alert_vrrp overrides it for VRRP instances"));
     }
     remarks.reportOverridden(block.children(), "");
   }
@@ -146,13 +144,12 @@ public final class KeepalivedConfigReader {
     TrackedItemReader reader = new TrackedItemReader(kind, commands, values, remarks);
     readNewName(block, host.definitionsOf(kind))
         .flatMap(name -> reader.read(block, name))
-        .ifPresent(
-            item -> {
-              host.definitionsOf(kind).put(item.name(), item);
-              if (reader.isDisabled()) {
-                host.disabled.add(item.title());
-              }
-            });
+        .ifPresent(item -> {
+          host.definitionsOf(kind).put(item.name(), item);
+          if (reader.isDisabled()) {
+            host.disabled.add(item.title());
+          }
+        });
   }
 
   private VrrpInstance readInstance(Statement block) {

@@ -162,11 +162,10 @@ final class VrrpInstanceReader {
   private void readAdvertInterval(Statement line) {
     values
         .parseSecondsAsMillis(line, MICROS_PER_SECOND / 100, 255 * MICROS_PER_SECOND)
-        .ifPresent(
-            millis -> {
-              instance.advertMillis = millis;
-              instance.advertPlace = Optional.of(line.place());
-            });
+        .ifPresent(millis -> {
+          instance.advertMillis = millis;
+          instance.advertPlace = Optional.of(line.place());
+        });
   }
 
   private void setVersion(Statement line, int version) {

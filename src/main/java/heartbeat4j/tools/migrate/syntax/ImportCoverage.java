@@ -82,12 +82,11 @@ public final class ImportCoverage {
 
   /** Adds a remark for each unused definition and each word that is not accounted for. */
   public void reportUnused(List<Statement> statements, Remarks remarks) {
-    definitions.forEach(
-        (name, place) -> {
-          if (!usedDefinitions.contains(name)) {
-            remarks.note(place, "$%s: this definition is unused", name);
-          }
-        });
+    definitions.forEach((name, place) -> {
+      if (!usedDefinitions.contains(name)) {
+        remarks.note(place, "$%s: this definition is unused", name);
+      }
+    });
     Set<String> linesWithRemarks = remarks.reportedFileLines();
     statements.forEach(statement -> recordOutcomes(statement, linesWithRemarks));
     statements.forEach(statement -> reportUnusedWords(statement, remarks));

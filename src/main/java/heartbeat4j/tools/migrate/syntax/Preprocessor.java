@@ -153,11 +153,10 @@ public final class Preprocessor {
     List<SourceLine> accepted = new ArrayList<>();
     lines
         .limit(LINES_MAX + 1L - lineCount)
-        .forEachOrdered(
-            line -> {
-              countBytes(line, line.text().length());
-              accepted.add(line);
-            });
+        .forEachOrdered(line -> {
+          countBytes(line, line.text().length());
+          accepted.add(line);
+        });
     lineCount += accepted.size();
     if (lineCount > LINES_MAX) {
       throw refuse(accepted.getLast(), LINES_MAX + " lines and braces after expansion");
