@@ -21,7 +21,8 @@ final class SettingConflicts {
               WHEN value ~ '^[0-9]{1,10}$' THEN value::bigint * 8192
               WHEN value ~ '^[0-9]{1,6} *[kmgt]b$' THEN pg_size_bytes(value) END
             > (SELECT 1024 * sum(size[1]::bigint) FROM regexp_matches(
-              pg_read_file('/proc/meminfo', 0, 4096, true), '(?:Mem|Swap)Total: *([0-9]+)', 'g') size);
+              pg_read_file('/proc/meminfo', 0, 4096, true),
+              '(?:Mem|Swap)Total: *([0-9]+)', 'g') size);
           """;
 
   /** Lists each value with which the server would not start, because its data has too much. */
