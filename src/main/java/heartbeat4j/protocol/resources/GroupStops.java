@@ -179,7 +179,7 @@ final class GroupStops {
 
   private void removeFromBatch(Integer index, List<Resource> outcomeList) {
     outcomeList.add(resourceAt(index));
-    remaining.remove(/* index */ index);
+    remaining.remove(/* element */ index);
     batchSize--;
   }
 
