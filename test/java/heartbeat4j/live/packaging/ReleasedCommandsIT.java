@@ -84,7 +84,7 @@ class ReleasedCommandsIT {
 
   @Test
   void decodeKeepsItsJsonKeys() {
-    String packet = ">>>\nt=status\nst=active\nsrc=alice\nseq=1\nauth=1 00\n<<<\n\0";
+    String packet = ">>>\nt=status\nst=active\nsrc=alice\nseq=1\nts=1\nauth=1 00\n<<<\n\0";
     String hex = HexFormat.of().formatHex(packet.getBytes(StandardCharsets.US_ASCII));
 
     assertKeysAreKept("echo " + hex + " | \"$0\" decode --json", 0);

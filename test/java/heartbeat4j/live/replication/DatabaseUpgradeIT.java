@@ -34,6 +34,8 @@ class DatabaseUpgradeIT extends SharedDatabaseLab {
   @Override
   void prepareHost(LabHost host) {
     host.run("mount", "--bind", release.toString(), HOME.toString()).mustSucceed();
+    // ha init replaces only the sample of its own release.
+    host.run("cp", HOME + "/etc/ha.d/ha.cf", "/etc/ha.d").mustSucceed();
   }
 
   @Test
