@@ -1,5 +1,6 @@
 package heartbeat4j.linux;
 
+import heartbeat4j.protocol.model.Passwords;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -51,8 +52,10 @@ public final class DurableFile {
       while (bytes.hasRemaining()) {
         channel.write(bytes);
       }
-      // Mode 0644 regardless of the umask, as in Heartbeat.
-      Files.setPosixFilePermissions(temporary, PosixFilePermissions.fromString("rw-r--r--"));
+      // Mode 0644 regardless of the umask, as in Heartbeat. A group's name may have a password.
+      boolean secret = Passwords.occurIn(new String(content, StandardCharsets.ISO_8859_1));
+      Files.setPosixFilePermissions(
+          temporary, PosixFilePermissions.fromString(secret ? "rw-------" : "rw-r--r--"));
       channel.force(true);
     }
   }

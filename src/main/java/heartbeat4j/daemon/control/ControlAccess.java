@@ -1,5 +1,6 @@
 package heartbeat4j.daemon.control;
 
+import heartbeat4j.protocol.model.Passwords;
 import heartbeat4j.protocol.model.ScriptText;
 import java.io.IOException;
 import java.nio.channels.SocketChannel;
@@ -23,7 +24,9 @@ record ControlAccess(List<String> users, String group, Path groupFile) {
     return request.isReadOnly() || maySendCommand(request, client);
   }
 
-  /** Returns the answer as this client may see it: script output is only for root. */
+  /**
+   * Returns the answer as this client may see it: script output and passwords are only for root.
+   */
   ControlAnswer redactForClient(ControlAnswer answer, SocketChannel client) {
     return switch (answer) {
       case ControlAnswer.Ok(List<String> lines) ->
@@ -36,13 +39,14 @@ record ControlAccess(List<String> users, String group, Path groupFile) {
   }
 
   private String redactLineForClient(String line, SocketChannel client) {
-    if (!ScriptText.isMarked(line)) {
+    if (!ScriptText.isMarked(line) && !Passwords.occurIn(line)) {
       return line;
     }
     if (isPrivileged(client)) {
       return ScriptText.reveal(line);
     }
-    return line.startsWith("{\"") ? ScriptText.concealInJson(line) : ScriptText.conceal(line);
+    return Passwords.mask(
+        line.startsWith("{\"") ? ScriptText.concealInJson(line) : ScriptText.conceal(line));
   }
 
   private boolean isPrivileged(SocketChannel client) {

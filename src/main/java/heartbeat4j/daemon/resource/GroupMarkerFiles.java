@@ -1,6 +1,7 @@
 package heartbeat4j.daemon.resource;
 
 import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.Passwords;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.resource.Resource;
@@ -10,6 +11,7 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -77,7 +79,12 @@ public final class GroupMarkerFiles {
       if (!Files.isDirectory(directory)) {
         Files.createDirectories(directory);
       }
-      Files.writeString(markerPath(group.name()), group.toHaresourcesLine() + "\n");
+      String line = group.toHaresourcesLine();
+      if (Passwords.occurIn(line)) {
+        // The marker's name may have the password too.
+        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
+      }
+      Files.writeString(markerPath(group.name()), line + "\n");
       return Optional.empty();
     } catch (IOException e) {
       return Optional.of("cannot mark group " + group.name() + " as running: " + e);

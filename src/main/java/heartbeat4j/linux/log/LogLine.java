@@ -1,6 +1,7 @@
 package heartbeat4j.linux.log;
 
 import heartbeat4j.protocol.model.Notice.Level;
+import heartbeat4j.protocol.model.Passwords;
 import heartbeat4j.protocol.model.ScriptText;
 import heartbeat4j.protocol.model.Utf8Text;
 import java.time.Instant;
@@ -34,7 +35,7 @@ record LogLine(Instant when, Level level, String text, String kind) {
   private static String sanitize(String text) {
     String bounded =
         text.length() > TEXT_CHARS_MAX ? text.substring(0, TEXT_CHARS_MAX) + " [cut off]" : text;
-    return escapeControls(Utf8Text.decode(ScriptText.concealArguments(bounded)));
+    return escapeControls(Utf8Text.decode(Passwords.mask(ScriptText.concealArguments(bounded))));
   }
 
   private static String escapeControls(String text) {
