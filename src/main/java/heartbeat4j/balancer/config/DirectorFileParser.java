@@ -37,8 +37,10 @@ public final class DirectorFileParser {
     CachingHostResolver resolver = new CachingHostResolver(host);
     ServiceCache.SplitFile split = cache.splitOffCachedServices(text);
     SectionParser sections = SectionParser.parse(split.textToParse, problems, resolver);
+    cache.serverNames().ifPresent(ServerNames::beginFile);
     ServiceAssembler assembler =
-        new ServiceAssembler(sections, split.cachedServices, problems, resolver);
+        new ServiceAssembler(
+            sections, split.cachedServices, problems, resolver, cache.serverNames());
     DirectorFile file = assembler.assemble();
     if (problems.hasErrors()) {
       return new Read.Refused(problems.toSortedList());

@@ -19,8 +19,10 @@ final class EndpointResolver {
 
   private final HostResolver resolver;
   private final Problems problems;
+  private final Optional<ServerNames> serverNames;
 
-  EndpointResolver(HostResolver resolver, Problems problems) {
+  EndpointResolver(HostResolver resolver, Problems problems, Optional<ServerNames> serverNames) {
+    this.serverNames = serverNames;
     this.resolver = resolver;
     this.problems = problems;
   }
@@ -39,8 +41,18 @@ final class EndpointResolver {
   }
 
   private Optional<InetAddress> parseOrResolve(String host, boolean v6) {
-    boolean literal = v6 ? host.contains(":") : V4_LIKE.matcher(host).matches();
-    return literal ? Endpoint.parseLiteral(host, v6) : resolver.resolve(host, v6);
+    return isLiteral(host, v6) ? Endpoint.parseLiteral(host, v6) : resolver.resolve(host, v6);
+  }
+
+  private static boolean isLiteral(String host, boolean v6) {
+    return v6 ? host.contains(":") : V4_LIKE.matcher(host).matches();
+  }
+
+  /** As {@link #resolveAddress}, but a daemon goes on without a server whose name is unknown. */
+  Optional<InetAddress> resolveServer(int line, String host, boolean v6) {
+    return serverNames.isEmpty() || isLiteral(host, v6)
+        ? resolveAddress(line, host, v6)
+        : serverNames.get().resolve(resolver, host, v6);
   }
 
   /**

@@ -58,12 +58,13 @@ final class ServiceAssembler {
       SectionParser sections,
       Map<Integer, VirtualService> known,
       Problems problems,
-      CachingHostResolver host) {
+      CachingHostResolver host,
+      Optional<ServerNames> serverNames) {
     this.sections = sections;
     this.globals = sections.globals;
     this.problems = problems;
     this.host = host;
-    this.endpointResolver = new EndpointResolver(host, problems);
+    this.endpointResolver = new EndpointResolver(host, problems, serverNames);
     this.features = new UnsupportedFeatures(host, problems.mask());
     this.services = new TreeMap<>(known);
   }
@@ -306,7 +307,7 @@ final class ServiceAssembler {
                     "%s:%s is a heartbeat4j extension; ldirectord ignores it",
                     directive, value.text()));
     Optional<InetAddress> first =
-        endpointResolver.resolveAddress(line.line(), line.host(), section.v6);
+        endpointResolver.resolveServer(line.line(), line.host(), section.v6);
     Optional<InetAddress> last =
         line.last().isEmpty()
             ? first
@@ -377,7 +378,7 @@ final class ServiceAssembler {
     String name = colon < 0 ? target : target.substring(0, colon);
     ForwardingMethod forward =
         words.length > 1 ? ForwardingMethod.parse(words[1]) : ForwardingMethod.GATE;
-    Optional<InetAddress> address = endpointResolver.resolveAddress(setting.line(), name, v6);
+    Optional<InetAddress> address = endpointResolver.resolveServer(setting.line(), name, v6);
     OptionalInt configuredPort =
         colon < 0
             ? OptionalInt.of(port)

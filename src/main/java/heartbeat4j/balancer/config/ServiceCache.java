@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Caches the parsed services of one file, which may have thousands, so that a reload parses only
@@ -16,6 +17,22 @@ public final class ServiceCache {
 
   /** By the text of their sections. */
   private Map<String, VirtualService> services = Map.of();
+
+  private final Optional<ServerNames> serverNames;
+
+  /** For the validation of a file, in which a server's unknown name is an error. */
+  public ServiceCache() {
+    serverNames = Optional.empty();
+  }
+
+  /** For a daemon, which must balance over the other servers. */
+  public ServiceCache(ServerNames serverNames) {
+    this.serverNames = Optional.of(serverNames);
+  }
+
+  public Optional<ServerNames> serverNames() {
+    return serverNames;
+  }
 
   /** A file split into cached services and the text that must be parsed. */
   static final class SplitFile {

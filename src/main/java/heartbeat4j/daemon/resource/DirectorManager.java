@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import com.google.gson.Gson;
 import heartbeat4j.balancer.Director;
 import heartbeat4j.balancer.DirectorView;
+import heartbeat4j.balancer.config.ServerNames;
 import heartbeat4j.balancer.config.ServiceCache;
 import heartbeat4j.balancer.health.WeightOverride;
 import heartbeat4j.balancer.model.DirectorFile;
@@ -53,7 +54,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /**
  * Manages the load balancers that haresources names: they run from the daemon's start, so that
@@ -63,6 +63,7 @@ public final class DirectorManager implements AutoCloseable {
   /** The timeout of a resource operation, in addition to the operation's own timeout. */
   private static final Duration OPERATION_TIMEOUT = Duration.ofSeconds(60);
 
+  private static final Duration LOOKUP_INTERVAL = Duration.ofSeconds(30);
   private static final Duration VIEW_TIMEOUT = Duration.ofSeconds(4);
 
   private static final String NOT_RUNNING_TEXT = "no load balancer is running on this node";
@@ -112,6 +113,9 @@ public final class DirectorManager implements AutoCloseable {
 
   /** The modification time of each configured file when it was last loaded or validated. */
   private final Map<Path, Optional<FileTime>> validatedAt = new ConcurrentHashMap<>();
+
+  /** The real servers of each file in use whose names are unknown; read on other threads. */
+  private final Map<Path, List<String>> unresolvedServers = new ConcurrentHashMap<>();
 
   /** The files that cannot be loaded as they are on disk; read on other threads. */
   private final Set<Path> refusedFiles = ConcurrentHashMap.newKeySet();
@@ -191,6 +195,7 @@ public final class DirectorManager implements AutoCloseable {
   private void reloadFiles(List<Path> wanted, List<Path> leftActive) {
     files.keySet().retainAll(wanted);
     serviceCaches.keySet().retainAll(wanted);
+    unresolvedServers.keySet().retainAll(wanted);
     validatedAt.keySet().retainAll(wanted);
     refusedFiles.retainAll(wanted);
     if (wanted.isEmpty()) {
@@ -214,7 +219,34 @@ public final class DirectorManager implements AutoCloseable {
       log(Notice.Level.WARN, file + " is not used: " + obstacle.get());
     } else if (read instanceof DirectorFile.Read.Accepted(DirectorFile parsed, _)) {
       files.put(file, parsed);
+      unresolvedServers.put(file, unresolvedInLastParse(file));
     }
+  }
+
+  private List<String> unresolvedInLastParse(Path file) {
+    return serviceCaches.get(file).serverNames().orElseThrow().unresolved();
+  }
+
+  /** Adds the servers whose names resolve again. An edited file waits for its reload. */
+  private void repeatLookups() {
+    unresolvedServers.forEach((file, names) -> {
+      if (!names.isEmpty()
+          && modifiedTime(file).equals(readAt.get(file))
+          && parseFile(file) instanceof DirectorFile.Read.Accepted
+          && !unresolvedInLastParse(file).equals(names)) {
+        loadFileIfValid(file);
+        startOrReconfigureDirector(List.of());
+      }
+    });
+    scheduleLookups();
+  }
+
+  private void scheduleLookups() {
+    var _ =
+        timer.schedule(
+            () -> fileReader.execute(this::repeatLookups),
+            LOOKUP_INTERVAL.toSeconds(),
+            TimeUnit.SECONDS);
   }
 
   /** Validates edited files without loading them; may block on the disk. */
@@ -297,7 +329,7 @@ public final class DirectorManager implements AutoCloseable {
     try {
       return DirectorFiles.parse(
           file,
-          serviceCaches.computeIfAbsent(file, _ -> new ServiceCache()),
+          serviceCaches.computeIfAbsent(file, _ -> new ServiceCache(new ServerNames())),
           Optional.of(context.configuration()));
     } catch (IOException e) {
       return new DirectorFile.Read.Refused(
@@ -324,6 +356,7 @@ public final class DirectorManager implements AutoCloseable {
       var _ =
           timer.scheduleWithFixedDelay(
               () -> context.eventLoop().post(this::runBuiltInChecks), 1, 1, TimeUnit.SECONDS);
+      scheduleLookups();
     }
     return new Director(
         all,
@@ -483,15 +516,20 @@ public final class DirectorManager implements AutoCloseable {
 
   /** Absent where no load balancer runs. */
   public Optional<StatusDocument.Balancer> summary() {
-    return running.map(Director::summary).map(DirectorManager::summary);
+    return running.map(Director::summary).map(this::summary);
   }
 
-  private static StatusDocument.Balancer summary(Director.Summary summary) {
-    List<String> problems =
-        Stream.concat(
-                summary.error().map(it -> "not operational: " + it).stream(),
-                summary.problems().stream())
-            .toList();
+  private StatusDocument.Balancer summary(Director.Summary summary) {
+    List<String> problems = new ArrayList<>();
+    summary.error().ifPresent(it -> problems.add("not operational: " + it));
+    problems.addAll(summary.problems());
+    unresolvedServers.values().stream()
+        .flatMap(List::stream)
+        .min(String::compareTo)
+        .ifPresent(it ->
+            problems.add(
+                "the name of the real server %s does not resolve, so it gets no connections"
+                    .formatted(it)));
     return new StatusDocument.Balancer(
         summary.services(), summary.idle(), problems, summary.notes());
   }
