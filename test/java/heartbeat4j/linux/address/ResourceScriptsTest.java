@@ -169,6 +169,22 @@ class ResourceScriptsTest {
         Files.readAllLines(directory.resolve("agent.log")));
   }
 
+  @Test
+  void ocfInstanceKeepsItsParametersUntilItHasStopped() throws Exception {
+    Map<String, String> environment =
+        environment(installAgent("own", "echo \"$OCF_RESKEY_pid $OCF_RESKEY_password\""));
+    writeParameters("pid=old\npassword=first\n");
+    script(directory, environment, "OCF", "thing", "data", "start");
+
+    writeParameters("pid=new\npassword=second\n");
+
+    for (String expected : List.of("old second\n", "new second\n")) {
+      assertEquals(
+          new ScriptCall(0, expected),
+          script(directory, environment, "OCF", "thing", "data", "stop"));
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"name", "action", "type", "agent", "file", "instance", "provider"})
   void ocfParameterArrivesUnchangedWhateverItsName(String name) throws Exception {
@@ -325,6 +341,12 @@ class ResourceScriptsTest {
   }
 
   private Map<String, String> environment(Path root) {
-    return Map.of("OCF_ROOT", root.toString(), "HA_DIR", directory.resolve("ha.d").toString());
+    return Map.of(
+        "OCF_ROOT",
+        root.toString(),
+        "HA_DIR",
+        directory.resolve("ha.d").toString(),
+        "HA_RSCTMP",
+        directory.resolve("rsctmp").toString());
   }
 }
