@@ -124,7 +124,7 @@ class FenceAgentParserTest {
 
   @ParameterizedTest
   @CsvSource({
-    "method, cycle, secondary fence_ipmilan, 'the default of this agent, may succeed'",
+    "method, cycle, secondary fence_ipmilan, ''",
     "method, cycle, secondary fence_ipmilan method=onoff, ''",
     "method, cycle, secondary fence_ipmilan action=off, ''",
     "power_timeout, 150, secondary fence_ipmilan, raise timeout=",

@@ -110,9 +110,8 @@ final class FenceAgentParser {
     var api = new FenceAgentApi(node, call, metadata.orElse(FenceAgentApi.UNDECLARED));
     if (api.cyclesPowerNeedlessly() && api.unsupportedAgentReason().isEmpty()) {
       place.warn(
-          "fence_agent: method=cycle%s may succeed before the node is off, and fails if"
-              + " it is off already; set method=onoff",
-          call.options().containsKey("method") ? "" : ", the default of this agent,");
+          "fence_agent: method=cycle may succeed before the node is off, and fails if"
+              + " it is off already; set method=onoff");
     }
     api.powerTimeout().ifPresent(it -> powerTimeouts.put(node, it));
     if (metadata.isPresent()) {

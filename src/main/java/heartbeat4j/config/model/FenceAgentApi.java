@@ -66,6 +66,9 @@ public record FenceAgentApi(NodeName node, AgentCall call, AgentInterface metada
           .findFirst()
           .ifPresent(name -> options.put(name, node.text()));
     }
+    if (wouldCyclePower()) {
+      options.put("method", "onoff");
+    }
     options.putAll(call.options());
     return options;
   }
@@ -86,8 +89,13 @@ public record FenceAgentApi(NodeName node, AgentCall call, AgentInterface metada
         .toList();
   }
 
-  /** Whether the agent would cycle the power, although it could wait until the node is off. */
+  /** Whether the line makes the agent cycle the power, although it could wait for the node. */
   public boolean cyclesPowerNeedlessly() {
+    return wouldCyclePower() && call.options().containsKey("method");
+  }
+
+  /** A cycle may succeed before the node is off. */
+  private boolean wouldCyclePower() {
     return valueOf("method").equalsIgnoreCase("cycle")
         && call.options().getOrDefault("action", "reboot").equals("reboot")
         && !RESET_AGENT.matcher(call.agent()).matches();
