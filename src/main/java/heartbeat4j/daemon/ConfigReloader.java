@@ -3,6 +3,7 @@ package heartbeat4j.daemon;
 import heartbeat4j.config.diagnostics.Problem;
 import heartbeat4j.config.diagnostics.ProblemDigest;
 import heartbeat4j.config.diagnostics.Severity;
+import heartbeat4j.config.model.AuthKeys;
 import heartbeat4j.config.model.Configuration;
 import heartbeat4j.config.model.Heartbeat3Notes;
 import heartbeat4j.config.model.StartupSettings;
@@ -177,6 +178,20 @@ final class ConfigReloader {
     return new ControlAnswer.Refused(reason, temporary);
   }
 
+  /** The nodes would reject each other's heartbeats, and each would take over all groups. */
+  private static Optional<String> findKeyObstacle(Engine engine, AuthKeys old, AuthKeys changed) {
+    if (old.isCompatibleWith(changed)) {
+      return Optional.empty();
+    }
+    return engine.peers().stream()
+        .filter(it -> it.isAlive() && it.hasBeenSeen() && !it.isShuttingDown())
+        .findFirst()
+        .map(it ->
+            ("with the new authkeys, this node and %s would reject each other's heartbeats; restore"
+                    + " the file, and replace the key with ha key rotate")
+                .formatted(it.name()));
+  }
+
   private ControlAnswer applyConfiguration(
       Engine engine, Configuration changed, Moment requestedAt) {
     Configuration old = context.configuration();
@@ -186,6 +201,7 @@ final class ConfigReloader {
         CommandResult.runUnless(
             startup
                 .reloadRefusal(changed, components.auxiliaryServices().watchdog().isOpen())
+                .or(() -> findKeyObstacle(engine, old.keys(), changed.keys()))
                 .or(() -> engine.findReloadObstacle(engineConfig.policy(), requestedAt)),
             () -> engine.prepareNodeListChange(context.now(), engineConfig.policy()));
     if (prepared instanceof CommandResult.Refused(String reason, boolean temporary)) {

@@ -173,8 +173,17 @@ class ReloadIT {
   private static void aNodeWithADifferentKeyIsDeclaredDeadAndTheKeyIsBlamed(Cluster cluster) {
     assertNobodyDied(cluster);
     cluster.primary.write("ha.d/authkeys", "rw-------", "auth 2\n2 sha1 other-secret\n");
+    String refusal = cluster.primary.command("ha", "reload").text();
+    assertTrue(refusal.contains("replace the key with ha key rotate"), refusal);
+    assertNobodyDied(cluster);
 
+    // Without a live peer, the daemon cannot know which keys that peer has.
+    cluster.primary.silence("eth1");
+    cluster.lab.await(
+        "primary declares secondary dead",
+        () -> cluster.primary.log("ha-log").contains("node secondary: is dead"));
     reload(cluster.primary);
+    cluster.primary.heal("eth1");
 
     cluster.lab.await(
         "secondary declares primary dead",

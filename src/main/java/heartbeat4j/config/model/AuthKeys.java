@@ -74,4 +74,9 @@ public record AuthKeys(int signingKeyNumber, List<Key> keys) {
   public Key signingKey() {
     return keys.stream().filter(key -> key.number() == signingKeyNumber).findFirst().orElseThrow();
   }
+
+  /** Whether two nodes with these keys accept each other's heartbeats. */
+  public boolean isCompatibleWith(AuthKeys other) {
+    return keys.contains(other.signingKey()) && other.keys.contains(signingKey());
+  }
 }

@@ -49,10 +49,7 @@ final class KeyFile {
       return;
     }
     boolean withFile =
-        parse(node.presentText(ConfigFiles.AUTHKEYS))
-            .map(it ->
-                it.keys().contains(keys.signingKey()) && keys.keys().contains(it.signingKey()))
-            .orElse(true);
+        parse(node.presentText(ConfigFiles.AUTHKEYS)).map(keys::isCompatibleWith).orElse(true);
     boolean withDaemon =
         node.daemon
             .get()
