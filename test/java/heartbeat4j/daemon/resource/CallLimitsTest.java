@@ -7,6 +7,7 @@ import heartbeat4j.config.TestConfig;
 import heartbeat4j.config.model.AgentTimeouts;
 import heartbeat4j.config.model.Configuration;
 import heartbeat4j.config.model.OcfAgent;
+import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.resource.JobId;
 import heartbeat4j.protocol.model.resource.Resource;
@@ -71,6 +72,37 @@ class CallLimitsTest {
     assertEquals(
         Duration.ofMinutes(minutes),
         timeouts.raise(configuration).shutdownTimeIfAboveDefault(configuration.groups()));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "monitor primary timeout=4s, 1, MONITOR, 4, 15",
+    "monitor primary fall=1, 1, MONITOR, 3, 30",
+    "monitor primary timeout=40s, 1, MONITOR, 40, 40",
+    "monitor primary, 1, STRAY_CHECK, 3, 3",
+    "monitor 198.51.100.50 fall=3, 0, APPLICATION_CHECK, 3, 10",
+    "monitor httpd, 2, APPLICATION_CHECK, 3, 3"
+  })
+  void checksThatWouldRestartADatabaseOutlastAStallOf30Seconds(
+      String line, int index, RunScript.Purpose purpose, int requested, int enforced) {
+    Configuration configuration =
+        TestConfig.assertAccepted(
+            TestConfig.validate(
+                TestConfig.HA_CF + "witness third\n" + line + "\n",
+                new FakeHostFacts(),
+                "primary 198.51.100.50 primary::postgresql::15/main httpd\n"));
+    Group group = configuration.groups().getFirst();
+    RunScript job =
+        new RunScript(
+            new JobId(1),
+            group.name(),
+            group.resources().get(index),
+            Verb.STATUS,
+            Duration.ofSeconds(requested),
+            purpose);
+
+    assertEquals(
+        enforced, CallLimits.allowForDatabaseStall(configuration, job).limit().toSeconds());
   }
 
   private static Configuration configuration(String line) {

@@ -90,8 +90,7 @@ class ReplicaInitTest {
         cluster.events);
     for (Host host : cluster.running()) {
       assertTrue(host.loaded.get("haresources").endsWith(GROUP + " " + RESOURCE + "\n"));
-      assertTrue(
-          host.loaded.get("ha.cf").endsWith("\nmonitor " + RESOURCE + " interval=2s timeout=4s\n"));
+      assertTrue(host.loaded.get("ha.cf").endsWith("\nmonitor " + RESOURCE + " interval=2s\n"));
     }
     assertEquals(alice.postgresql.password, bob.postgresql.password);
     assertFalse(cluster.output.toString().contains(alice.postgresql.password.orElseThrow()));
@@ -531,7 +530,7 @@ class ReplicaInitTest {
 
   private void removeDatabase() {
     alice.replace("haresources", " " + RESOURCE, "");
-    alice.replace("ha.cf", "monitor " + RESOURCE + " interval=2s timeout=4s", "");
+    alice.replace("ha.cf", "monitor " + RESOURCE + " interval=2s", "");
     apply();
   }
 

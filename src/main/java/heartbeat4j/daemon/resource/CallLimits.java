@@ -2,6 +2,7 @@ package heartbeat4j.daemon.resource;
 
 import heartbeat4j.config.model.AgentTimeouts;
 import heartbeat4j.config.model.Configuration;
+import heartbeat4j.config.model.DatabaseResource;
 import heartbeat4j.config.model.Directive;
 import heartbeat4j.config.model.HealthConfig;
 import heartbeat4j.protocol.model.Durations;
@@ -20,6 +21,40 @@ import java.util.Optional;
  *     graceful stop, so the long default limit is never announced
  */
 record CallLimits(Duration enforced, Optional<Duration> announced) {
+  /** The shortest stall after which a database has failed. */
+  private static final Duration DATABASE_STALL_MIN = Duration.ofSeconds(30);
+
+  /**
+   * Raises the limit of a check that would restart a replicated database. A restart ends all
+   * sessions, and does not help against a stall of the disk or the host. A server that has died
+   * fails its checks at once, whatever their limit.
+   */
+  static RunScript allowForDatabaseStall(Configuration configuration, RunScript job) {
+    if (!restartsDatabase(configuration, job)) {
+      return job;
+    }
+    int fall =
+        Monitor.ruleFor(job.group(), job.resource(), configuration.health().monitors())
+            .map(Monitor::fall)
+            .orElse(1);
+    Duration stall = Durations.longer(DATABASE_STALL_MIN, configuration.timing().deadtime());
+    Duration share = Duration.ofMillis(Math.ceilDiv(stall.toMillis(), fall));
+    return new CallLimits(Durations.longer(job.limit(), share), Optional.empty()).applyTo(job);
+  }
+
+  /** A failed application check also restarts the resources to the right of its own. */
+  private static boolean restartsDatabase(Configuration configuration, RunScript job) {
+    if (job.purpose() != RunScript.Purpose.APPLICATION_CHECK) {
+      return job.purpose() == RunScript.Purpose.MONITOR
+          && DatabaseResource.of(job.resource()).isPresent();
+    }
+    return configuration.groups().stream()
+        .filter(it -> it.name().equals(job.group()))
+        .flatMap(it -> it.resources().stream())
+        .dropWhile(it -> !it.equals(job.resource()))
+        .anyMatch(it -> DatabaseResource.of(it).isPresent());
+  }
+
   /** For a call whose limit does not depend on an agent's metadata. */
   static CallLimits of(Configuration configuration, RunScript job) {
     boolean announces =

@@ -126,12 +126,18 @@ public final class ResourceExecutor implements AutoCloseable {
   }
 
   /** Runs an operation that needs no address state; the result goes to the engine. */
-  public void run(Action.RunScript job) {
+  public void run(Action.RunScript requested) {
+    Action.RunScript job = CallLimits.allowForDatabaseStall(context.configuration(), requested);
     Optional<DatabaseResource> database = DatabaseResource.of(job.resource());
     if (job.purpose() == Action.RunScript.Purpose.APPLICATION_CHECK) {
       runApplicationCheck(job);
     } else if (database.isPresent()) {
-      replication.runResourceOperation(job, database.get(), result -> reportResult(job, result));
+      replication.runResourceOperation(
+          job,
+          database.get(),
+          result ->
+              reportResult(
+                  job, job.equals(requested) ? result : result.withRaisedLimit(job.limit())));
     } else if (director.handlesResource(job.resource())) {
       director.runResourceOperation(job, result -> reportResult(job, result));
     } else {

@@ -194,7 +194,7 @@ record FirstReplicas(
     if (lacksMonitor(local)) {
       // The check starts no process. With the default interval, a crash would go unnoticed for 10
       // s.
-      String line = "monitor " + resource() + " interval=2s timeout=4s\n";
+      String line = "monitor " + resource() + " interval=2s\n";
       nodes.forEach(it ->
           it.edit(ConfigFiles.HA_CF, text -> text + (text.endsWith("\n") ? "" : "\n") + line));
       validate();
