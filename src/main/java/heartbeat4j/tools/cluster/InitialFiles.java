@@ -56,6 +56,9 @@ record InitialFiles(
 
       # A group stays where it is when its preferred node returns.
       auto_failback off
+
+      # Each line of haresources fails over by itself.
+      groups_move alone
       %s
       logfacility local0
       logfile /var/log/ha-log
