@@ -12,7 +12,6 @@ import heartbeat4j.tools.remote.NodeException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -396,20 +395,51 @@ class ClusterChangesTest {
   }
 
   @Test
-  void editOnAPeerIsAnnouncedBeforeTheQuestion() throws IOException {
-    String backups = bob.paths.state().resolve("config/backup").toString();
+  void editOnAPeerIsReplacedOnlyByForce() {
     alice.append("ha.cf", "debug 1");
     cluster.run("alice", this::apply);
-    assertFalse(cluster.output.toString().contains(backups));
     bob.append("ha.cf", "# unfinished");
-    // A file system may give two writes in quick succession the same time.
-    Files.setLastModifiedTime(
-        bob.path("ha.cf"), FileTime.fromMillis(bob.path("ha.cf").toFile().lastModified() + 2000));
-    cluster.confirmation = () -> assertTrue(cluster.output.toString().contains(backups));
+    alice.append("ha.cf", "debug 2");
+
+    assertRefused(bob.paths.state().resolve("config/backup").toString(), this::apply);
+    cluster.run("alice", this::applyByForce);
+
+    assertEquals(alice.onDisk(), bob.onDisk());
+  }
+
+  @Test
+  void quorumOffIsCopiedOnlyByForce() {
+    cluster.run("alice", this::addCarol);
+    alice.append("ha.cf", "quorum off");
+
+    assertRefused("left from an emergency", this::apply);
+  }
+
+  @Test
+  void editThatWasMadeOnBothNodesNeedsNoForce() {
+    alice.append("ha.cf", "debug 1");
+    cluster.run("alice", this::apply);
+    List.of(alice, bob).forEach(it -> it.append("ha.cf", "# on both"));
+    alice.append("ha.cf", "# only here");
 
     cluster.run("alice", this::apply);
 
     assertEquals(alice.onDisk(), bob.onDisk());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "notify_master /bin/true --password=k7Qw9, rw-r-----",
+    "notify_master /bin/true https://ops:k7Qw9@example.org/, rw-r-----",
+    "notify_master /bin/true -p 6432 https://example.org:8443/, rw-r--r--",
+    "#notify_master /bin/true --password=EXAMPLE, rw-r--r--"
+  })
+  void fileWithAPasswordBecomesPrivateOnAllNodes(String line, String mode) {
+    alice.write("ha.cf", "rw-r--r--", alice.read("ha.cf") + line + "\n");
+
+    cluster.run("alice", this::apply);
+
+    List.of(alice, bob).forEach(it -> assertEquals(mode, it.file("ha.cf").mode()));
   }
 
   @Test

@@ -4,16 +4,21 @@ import heartbeat4j.config.ConfigFiles;
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.Directive;
 import heartbeat4j.config.model.ParameterFiles;
+import heartbeat4j.config.syntax.ValueParser;
 import heartbeat4j.linux.ByteText;
 import heartbeat4j.protocol.model.status.GroupStatus;
+import heartbeat4j.tools.agent.AppliedFiles;
 import heartbeat4j.tools.agent.DaemonView;
+import heartbeat4j.tools.agent.NodeFile;
 import heartbeat4j.tools.cluster.HaCfText.Line;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Finds the harm that valid files can do when they replace those of the other nodes. */
@@ -23,6 +28,11 @@ record ChangeReview(Coordinator coordinator, List<ClusterNode> nodes) {
 
   /** Prints warnings, and returns the risks that need --force. The files must be validated. */
   List<String> run() {
+    return run(edit -> coordinator.print("warning: " + edit));
+  }
+
+  /** As {@link #run()}, but the caller decides about each edit of a peer that would be lost. */
+  List<String> run(Consumer<String> lostEdits) {
     List<String> risks = new ArrayList<>(new LinkChange(coordinator, nodes).findRisks());
     for (ClusterNode peer : nodes) {
       if (coordinator.holdsEdit(peer)) {
@@ -32,8 +42,9 @@ record ChangeReview(Coordinator coordinator, List<ClusterNode> nodes) {
       if (coordinator.holdsEdit(source())) {
         inheritedFencing(peer).forEach(it -> risks.add(describeFencing(peer, it)));
       }
+      findLostQuorum(peer).ifPresent(risks::add);
       for (String name : replacedFiles(peer)) {
-        warnOfLostEdit(peer, name);
+        findLostEdit(peer, name).ifPresent(lostEdits);
         orphanedGroups(peer, name, peer.presentText(name))
             .forEach(it -> risks.add(describeOrphan(name, it)));
       }
@@ -79,16 +90,19 @@ record ChangeReview(Coordinator coordinator, List<ClusterNode> nodes) {
         .toList();
   }
 
-  private void warnOfLostEdit(ClusterNode peer, String name) {
-    if (peer.files.wasEditedByHand(name)
-        || (ClusterNode.THREE_FILES.contains(name)
-            && peer.daemon.isPresent()
-            && !peer.files.validate(Map.of()).loaded())) {
-      coordinator.print(
-          ("warning: %s: its files were edited there, and %s will be replaced;"
-                  + " a copy will be in %s on that node")
-              .formatted(peer.name, ConfigText.printable(name), peer.files.backupDirectory()));
-    } else if (peer.applied.isEmpty()
+  /** Only warns if the peer's file merely may be newer. */
+  private Optional<String> findLostEdit(ClusterNode peer, String name) {
+    if (hasOwnEdit(peer, name)) {
+      return Optional.of(
+          ("%s: its files were edited there, and its %s would be replaced; to keep that edit, make"
+                  + " it on %s too. Otherwise a copy stays in %s on that node")
+              .formatted(
+                  peer.name,
+                  ConfigText.printable(name),
+                  source().name,
+                  peer.files.backupDirectory()));
+    }
+    if (peer.applied.isEmpty()
         && source().applied.isEmpty()
         && peer.runsWith(source().members())
         && source().hasStartedWithItsFiles()
@@ -102,6 +116,51 @@ record ChangeReview(Coordinator coordinator, List<ClusterNode> nodes) {
                   source().name,
                   peer.files.backupDirectory()));
     }
+    return Optional.empty();
+  }
+
+  /** The files of a node that was restored or has missed a change are outdated, not edited. */
+  private boolean hasOwnEdit(ClusterNode peer, String name) {
+    if (NewestFiles.hasStartedWithReplacedFiles(peer) || peer.hasMissedChangeOf(source())) {
+      return false;
+    }
+    NodeFile before = peer.applied.map(AppliedFiles::files).orElse(peer.loaded).get(name);
+    if (before == null) {
+      return peer.files.wasEditedByHand(name);
+    }
+    // An edit that the source has loaded too is not the peer's own.
+    return Stream.concat(Stream.of(before), Stream.ofNullable(source().loaded.get(name)))
+        .noneMatch(it -> wantsAllChanges(it.text(), peer, name));
+  }
+
+  /** Whether the wanted file has each line that the peer has added, and none that it removed. */
+  private static boolean wantsAllChanges(String before, ClusterNode peer, String name) {
+    Set<String> former = before.lines().collect(Collectors.toSet());
+    Set<String> present = peer.presentText(name).lines().collect(Collectors.toSet());
+    Set<String> wanted = peer.wanted.get(name).text().lines().collect(Collectors.toSet());
+    return Stream.concat(former.stream(), present.stream())
+        .filter(it -> former.contains(it) != present.contains(it))
+        .allMatch(it -> wanted.contains(it) == present.contains(it));
+  }
+
+  /**
+   * The line is meant for one node in an emergency; on all nodes, a partition runs groups twice.
+   */
+  private static Optional<String> findLostQuorum(ClusterNode peer) {
+    if (hasQuorumOff(peer.presentText(ConfigFiles.HA_CF))
+        || !hasQuorumOff(peer.wanted.get(ConfigFiles.HA_CF).text())
+        || peer.members().size() < 3) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        peer.name
+            + ": it would get \"quorum off\", with which a partition can run groups on two nodes;"
+            + " if that line is left from an emergency, remove it from ha.cf");
+  }
+
+  private static boolean hasQuorumOff(String haCf) {
+    return HaCfText.of(haCf).select(it -> it.is(Directive.QUORUM)).stream()
+        .anyMatch(it -> ValueParser.parseBoolean(it.word(1)).equals(Optional.of(false)));
   }
 
   /** The active groups whose stop would read other parameters than their start did. */

@@ -49,6 +49,7 @@ public record ConfigDistribution(Coordinator coordinator, Set<Mode> modes) {
     risks.addAll(repair.findRisks());
     ConfigSource.requireCompatibleKeys(source, nodes);
     MemberRepair.completeLinks(nodes);
+    nodes.forEach(new PasswordFiles(coordinator)::protect);
     Rollout rollout = new Rollout(coordinator, nodes);
     ChangeTrial trial = new ChangeTrial(coordinator, nodes);
     review(rollout, trial, nodes, offline, risks);
@@ -123,7 +124,7 @@ public record ConfigDistribution(Coordinator coordinator, Set<Mode> modes) {
       coordinator.print("No file needs to be copied");
     }
     offline.requireMajority(validate(rollout, nodes, risks));
-    risks.addAll(new ChangeReview(coordinator, nodes).run());
+    risks.addAll(new ChangeReview(coordinator, nodes).run(risks::add));
     if (has(Mode.UNDO)) {
       // An undo is the way out of a bad change, which may be the reason why a check fails.
       trial.run().forEach(it -> coordinator.print("warning: " + it));

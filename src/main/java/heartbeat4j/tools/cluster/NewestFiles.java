@@ -129,7 +129,7 @@ record NewestFiles(Coordinator coordinator, ReachedMembers reached) {
         .toList();
   }
 
-  private static boolean hasStartedWithReplacedFiles(ClusterNode node) {
+  static boolean hasStartedWithReplacedFiles(ClusterNode node) {
     return node.hasStartedWithItsFiles()
         && node.applied
             .filter(it -> !node.hasTextsOf(it.files()))
