@@ -11,7 +11,7 @@ public enum ProductText {
   CLIENT_RESPAWNED("Respawning", "RespawnedProgram.java"),
   CONFIG_ERRORS("Config errors", "Heartbeat.java"),
   DOPD_TIMED_OUT("no answer", "drbd-peer-outdater"),
-  FILE_INVALID("INVALID", "CheckCommand.java", 3),
+  FILE_INVALID("INVALID", "CheckCommand.java", 4),
   FILE_UNUSED("does not name it", "CheckCommand.java"),
   GROUP_GIVEN_UP("due to failure", "GroupStarts.java"),
   GROUP_OWNER_METRIC("group_owner", "Metrics.java"),

@@ -62,7 +62,7 @@ class TidyTest {
           + " AccessRules ClusterFiles KeepalivedImport ServerPoolReader"
           // Fixed markers in a file, a stream or a field, which writer and reader share.
           + " CreationCheck Heartbeat3Notes HistoryService KeyRotation ProcessTransport ScriptText"
-          + " PsqlSession ResourceAdapters SecretValues StrayChecks";
+          + " PsqlSession ResourceAdapters SecretValues StrayChecks VersionFloor";
 
   private static final List<Source> SOURCES = new ArrayList<>();
 

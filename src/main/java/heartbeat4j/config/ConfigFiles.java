@@ -9,6 +9,7 @@ import heartbeat4j.config.hacf.HealthTargets;
 import heartbeat4j.config.hacf.MetricsDirectiveParser;
 import heartbeat4j.config.hacf.SerialChecks;
 import heartbeat4j.config.haresources.HaResourcesParser;
+import heartbeat4j.config.haresources.StorageChecks;
 import heartbeat4j.config.host.OrderingCycles;
 import heartbeat4j.config.host.SafeFiles;
 import heartbeat4j.config.model.AuthKeys;
@@ -82,6 +83,8 @@ public record ConfigFiles(
       HealthTargets targets = new HealthTargets(draft, groups, labels);
       health = draft.replication.withRequiredChecks(targets.buildHealthConfig());
       timeouts = draft.replication.withDefaultLimits(draft.timeouts.resolve(targets));
+      draft.exclusive.resolve(targets, groups, hostFacts);
+      StorageChecks.run(draft, groups);
       databases = draft.replication.resolve(targets, health.monitors());
       MetricsDirectiveParser.validate(draft, groups);
     }
@@ -97,7 +100,8 @@ public record ConfigFiles(
     return new ConfigResult.Accepted(
         configuration,
         problems.toSortedList(),
-        draft.addressFaults.stream().map(it -> it.masked(problems.mask())).toList());
+        draft.addressFaults.stream().map(it -> it.masked(problems.mask())).toList(),
+        draft.hazards);
   }
 
   /** Leaves out authkeys, whose parser never quotes it. */

@@ -6,6 +6,7 @@ import heartbeat4j.config.diagnostics.Problem;
 import heartbeat4j.config.diagnostics.Severity;
 import heartbeat4j.config.model.AddressFault;
 import heartbeat4j.config.model.Configuration;
+import heartbeat4j.config.model.Hazard;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -14,12 +15,16 @@ public sealed interface ConfigResult {
   List<Problem> problems();
 
   /**
-   * The problems as {@code ha check} reports them: a malformed virtual IP, which is only a warning
-   * at startup, counts as an error.
+   * The problems as {@code ha check} reports them: a {@link Hazard} or a malformed virtual IP,
+   * which is only a warning at startup, counts as an error.
    */
-  default List<Problem> problemsWithAddressErrors() {
+  default List<Problem> problemsOfAChange() {
     List<Problem> findings = new ArrayList<>(problems());
     if (this instanceof Accepted accepted) {
+      for (Hazard hazard : accepted.hazards().reversed()) {
+        findings.remove(hazard.warning());
+        findings.addFirst(hazard.error());
+      }
       for (AddressFault fault : accepted.addressFaults().reversed()) {
         if (fault.malformed()) {
           findings.remove(fault.warning());
@@ -32,11 +37,15 @@ public sealed interface ConfigResult {
 
   /** The configuration is usable; its problems are warnings and notes. */
   record Accepted(
-      Configuration configuration, List<Problem> problems, List<AddressFault> addressFaults)
+      Configuration configuration,
+      List<Problem> problems,
+      List<AddressFault> addressFaults,
+      List<Hazard> hazards)
       implements ConfigResult {
     public Accepted {
       problems = List.copyOf(problems);
       addressFaults = List.copyOf(addressFaults);
+      hazards = List.copyOf(hazards);
       check(
           problems.stream().noneMatch(p -> p.severity() == Severity.ERROR),
           "accepted with an error: %s",

@@ -215,13 +215,17 @@ final class ConfigurationFactory {
   }
 
   private FenceConfig buildFenceConfig() {
+    // Otherwise a fenced node that reboots without a link would fence the survivor.
+    boolean isFencedPair = draft.fence.isPresent() && draft.nodes.size() == 2;
     return new FenceConfig(
         draft.fence,
         scalars
             .duration(Directive.FENCE_DELAY)
             .orElseGet(() -> FenceConfig.defaultDelay(draft.fence)),
         stopFailurePolicy(),
-        scalars.bool(Directive.WAIT_FOR_ALL).orElse(false));
+        scalars.bool(Directive.WAIT_FOR_ALL).orElse(isFencedPair),
+        isFencedPair && !draft.isSet(Directive.WAIT_FOR_ALL),
+        draft.exclusive.exclusivity());
   }
 
   /** Defaults to a reboot, as in Heartbeat, if a fence device or watchdog can enforce it. */

@@ -280,6 +280,7 @@ public final class Daemon {
   }
 
   private static void startLinks(DaemonComponents components) throws StartRefusal {
+    components.watchStartupWait();
     components.serialLinks().applyConfiguration();
     boolean fatal = !components.pingLinks().start().isEmpty();
     for (LinkSet.Unopened unopened : components.links().start()) {

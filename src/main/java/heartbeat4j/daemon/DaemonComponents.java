@@ -16,6 +16,7 @@ import heartbeat4j.daemon.link.PingLinks;
 import heartbeat4j.daemon.link.RecentPackets;
 import heartbeat4j.daemon.link.SerialLinks;
 import heartbeat4j.daemon.link.SilentPeerDiagnosis;
+import heartbeat4j.daemon.link.UnresolvedLinks;
 import heartbeat4j.daemon.replication.ReplicationManager;
 import heartbeat4j.daemon.resource.DirectorManager;
 import heartbeat4j.daemon.resource.GroupMarkerFiles;
@@ -40,6 +41,7 @@ import heartbeat4j.linux.process.ScriptRunner;
 import heartbeat4j.linux.state.GenerationFile;
 import heartbeat4j.protocol.assessment.StatusDocuments;
 import heartbeat4j.protocol.membership.Membership;
+import heartbeat4j.protocol.membership.Peer;
 import heartbeat4j.protocol.model.LinkName;
 import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.Notice;
@@ -61,6 +63,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
 
 /**
  * Creates the daemon's components and wires them together. Only code that coordinates all of them
@@ -244,6 +247,12 @@ final class DaemonComponents implements LinkListener {
 
   SilentPeerDiagnosis silentPeerDiagnosis() {
     return silentPeers;
+  }
+
+  /** Supplies what the core cannot see while it waits for peers that have sent no heartbeat. */
+  void watchStartupWait() {
+    new UnresolvedLinks(context, this::links).watch();
+    auxiliaryServices().fencer().watchAbsentPeer();
   }
 
   LinkSet links() {
@@ -431,6 +440,10 @@ final class DaemonComponents implements LinkListener {
     helpers.addAll(metrics.statusRow().stream().toList());
     helpers.addAll(diskCheck.statusRows());
     helpers.addAll(storage.statusRows());
+    helpers.addAll(
+        StorageWarnings.of(
+            context.configuration(),
+            engine.peers().stream().collect(Collectors.toMap(Peer::name, Peer::version))));
     helpers.addAll(health.scheduler().statusRows());
     helpers.addAll(
         monitorWarnings.statusRows(

@@ -43,11 +43,21 @@ class FenceDirectiveParserTest {
   }
 
   @Test
-  void waitForAllIsOffUnlessItIsTurnedOn() {
+  void waitForAllIsOnInAPairWithAFenceDeviceUnlessItIsTurnedOff() {
     assertEquals(
-        List.of(false, false, true),
-        Stream.of(COMMAND, "wait_for_all off\n", "wait_for_all on\n")
+        List.of(true, false, false, false, true),
+        Stream.of(
+                COMMAND,
+                COMMAND + "wait_for_all off\n",
+                COMMAND + "witness third\n",
+                "",
+                "wait_for_all on\n")
             .map(it -> fenceConfig(it).waitForAll())
+            .toList());
+    assertEquals(
+        List.of(true, false),
+        Stream.of(COMMAND, COMMAND + "wait_for_all on\n")
+            .map(it -> fenceConfig(it).waitsOnlyWhilePeerIsOn())
             .toList());
     assertError("wait_for_all peers\n", "write on or off");
   }

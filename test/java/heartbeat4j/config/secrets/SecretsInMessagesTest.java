@@ -220,7 +220,7 @@ class SecretsInMessagesTest {
 
   /** All text that {@code ha check --verbose} prints. */
   private static String describe(ConfigResult result) {
-    String problems = result.problemsWithAddressErrors().toString();
+    String problems = result.problemsOfAChange().toString();
     return result instanceof ConfigResult.Accepted it
         ? problems + ConfigSummary.of(it.configuration()) + Explanation.of(it.configuration())
         : problems;

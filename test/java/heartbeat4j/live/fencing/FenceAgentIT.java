@@ -207,6 +207,28 @@ class FenceAgentIT {
     }
   }
 
+  @Test
+  void nodeThatStartsAloneWaitsUntilTheDeviceReportsItsPeerAsOff() {
+    try (Cluster cluster = cluster(PASSWORD)) {
+      startBmc(cluster);
+      cluster.secondary.startDaemon();
+      cluster.lab.await(
+          "the node waits",
+          () ->
+              cluster
+                  .secondary
+                  .command("ha", "status", "--json")
+                  .text()
+                  .contains("waiting_for_all"));
+
+      setPower(cluster, "0");
+
+      cluster.awaitAll(cluster.secondary);
+      assertTrue(cluster.secondary.log("ha-log").contains("device reports primary as off"));
+      assertEquals(List.of("1"), requests(cluster));
+    }
+  }
+
   private static void aWrongPasswordIsReportedBeforeItIsNeededAndNothingIsTakenOver(
       Cluster cluster) {
     LabHost survivor = cluster.secondary;

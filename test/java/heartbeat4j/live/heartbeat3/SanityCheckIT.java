@@ -23,7 +23,8 @@ class SanityCheckIT {
   /**
    * Puts files and programs where the script expects them, masks the kernel setting that it
    * changes, and removes its tests of other components. Raises its keepalive of 10 ms, at which a
-   * busy machine would always be late and so declare no node dead.
+   * busy machine would always be late and so declare no node dead. The script expects a node that
+   * starts alone to fence its peer, which takes {@code wait_for_all off}.
    */
   private static final String PREPARE =
       """
@@ -32,6 +33,7 @@ class SanityCheckIT {
       touch /run/setting && mount --bind /run/setting /proc/sys/kernel/core_uses_pid
       mkdir /run/tmp
       echo "s,/tmp/,/run/tmp/,g; s/keepalive 10ms/keepalive 500ms/" >/run/others
+      echo "/keepalive 500ms/a wait_for_all off" >>/run/others
       mkdir -p /var/lib/heartbeat/cores/hacluster
       cp "$1/share/heartbeat.init" /etc/init.d/heartbeat
       echo "HEARTBEAT=$1/bin/heartbeat" >/etc/default/heartbeat

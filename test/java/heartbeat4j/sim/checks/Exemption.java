@@ -22,6 +22,8 @@ public enum Exemption {
   SCRIPT_OF_JOINING_NODE("calls `status` for each group's first resource"),
   PROBES_AFTER_MAINTENANCE("Before anything starts, each node therefore calls `status`"),
   MAINTENANCE("the cluster does not monitor, start, stop or move the group"),
+  UNFENCED_STORAGE(
+      "may run a group with exclusive storage is silent, or does not receive this node"),
   STANDBY("A node in standby takes no groups, even if they then run nowhere"),
   DISABLED("a group runs only up to its first disabled resource"),
   FENCING("three vote timeouts, plus fencing and its delays"),

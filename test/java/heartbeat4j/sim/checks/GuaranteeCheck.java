@@ -32,8 +32,8 @@ import java.util.Set;
  * is active from the launch of its start script until it has stopped. Two rules apply when it is
  * active on two hosts: {@link #findReasonToBegin} and {@link #mayLast}.
  *
- * <p>With a fencing device or self-fencing, a second start fails the run. In the other two rows,
- * the table's terms mean:
+ * <p>With a fencing device or self-fencing, a second start fails the run, as does one of exclusive
+ * storage in any row. In the other two rows, the table's terms mean:
  *
  * <ul>
  *   <li>"unreachable, no heartbeats": none arrived for {@code deadtime}, and that gap ended at most
@@ -191,6 +191,9 @@ final class GuaranteeCheck {
 
   /** Why the row allows the taker to start a second copy. */
   private Optional<Exemption> findReasonToBegin(Machine taker, Machine owner, ResourceSlot slot) {
+    if (slot.isExclusiveStorage() && !world.mayUseHeartbeat3Protocol()) {
+      return Optional.empty();
+    }
     // Either node may be the one that took over, while the other was still starting its line.
     boolean ownerLost =
         reception.hasTimedOutSince(taker, owner, world.now() - deadtime)

@@ -14,7 +14,7 @@ import java.util.TreeSet;
 import java.util.function.BiPredicate;
 
 /** Finds the lines of a haresources that depend on one of them, directly or in a chain. */
-final class TiedLines {
+public final class TiedLines {
   private TiedLines() {}
 
   /** The line and those that share a resource with it. */
@@ -32,7 +32,7 @@ final class TiedLines {
   }
 
   /** The lines of the newest haresources that move with the line in this cluster. */
-  static List<Group> movingTogether(World world, Group line) {
+  public static List<Group> movingTogether(World world, Group line) {
     return world.clusterSetup().moves() == GroupMoves.ALONE
         ? sharingResources(world.groups(), line)
         : sharingResourcesOrNode(world.groups(), line);

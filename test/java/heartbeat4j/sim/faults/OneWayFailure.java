@@ -1,15 +1,19 @@
 package heartbeat4j.sim.faults;
 
 import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.sim.checks.Exemption;
 import heartbeat4j.sim.checks.RecoveryCheck;
+import heartbeat4j.sim.checks.TiedLines;
 import heartbeat4j.sim.checks.Verifier;
 import heartbeat4j.sim.world.Machine;
+import heartbeat4j.sim.world.ResourceSlot;
 import heartbeat4j.sim.world.Row;
 import heartbeat4j.sim.world.SimulatedFences;
 import heartbeat4j.sim.world.Time;
 import heartbeat4j.sim.world.World;
 import java.util.List;
 import java.util.Random;
+import java.util.function.Predicate;
 
 /** A permanent one-way link failure, and the liveness bound that holds under it. */
 public final class OneWayFailure {
@@ -31,11 +35,28 @@ public final class OneWayFailure {
 
   /** Runs for twice the bound, and fails if a group is down for longer than the bound in total. */
   public static void requireService(World world) {
-    requireService(world, "under a one-way cut");
+    requireService(
+        world,
+        "under a one-way cut",
+        group ->
+            world
+                .verifier()
+                .excuse(Exemption.UNFENCED_STORAGE, movesWithUnfencedStorage(world, group)));
+  }
+
+  private static boolean movesWithUnfencedStorage(World world, Group group) {
+    return !Row.SAFE.contains(Row.of(world))
+        && TiedLines.movingTogether(world, group).stream()
+            .flatMap(it -> it.resources().stream())
+            .anyMatch(ResourceSlot::isExclusiveStorage);
   }
 
   /** The same after another event, which the message of a failure names. */
   public static void requireService(World world, String circumstance) {
+    requireService(world, circumstance, _ -> false);
+  }
+
+  private static void requireService(World world, String circumstance, Predicate<Group> mayWait) {
     long bound = bound(world);
     long step = world.timing().keepalive().toNanos();
     long[] down = new long[world.groups().size()];
@@ -47,7 +68,7 @@ public final class OneWayFailure {
           down[i] += step;
         }
         Verifier.require(
-            down[i] <= bound,
+            down[i] <= bound || mayWait.test(group),
             "row %s: %s is down for more than %s s %s, at %s s",
             Row.of(world),
             group.name(),

@@ -1,5 +1,6 @@
 package heartbeat4j.sim.faults;
 
+import heartbeat4j.protocol.model.status.MemberObstacle;
 import heartbeat4j.protocol.model.step.Event.OperatorCommand;
 import heartbeat4j.sim.world.Machine;
 import heartbeat4j.sim.world.Row;
@@ -9,9 +10,9 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
- * Applies the manual's remedy for an owner that has fallen silent without an armed watchdog, and
- * for a peer that has sent only packets that fail authentication: the operator powers it off and
- * runs {@code ha fence-confirm}.
+ * Applies the manual's remedy for an owner that has fallen silent without an armed watchdog or with
+ * unfenced storage, and for a peer that has sent only packets that fail authentication: the
+ * operator powers it off and runs {@code ha fence-confirm}.
  */
 public final class UnguardedNodes {
   private UnguardedNodes() {}
@@ -24,7 +25,10 @@ public final class UnguardedNodes {
     for (Machine absent : world.machines()) {
       if (!present.contains(absent)) {
         present.stream()
-            .filter(it -> wasLastSeenUnarmed(world, it, absent) || awaitsKey(world, it, absent))
+            .filter(it ->
+                wasLastSeenUnarmed(world, it, absent)
+                    || awaitsKey(world, it, absent)
+                    || awaitsStorage(it, absent))
             .forEach(it -> confirm(it, absent));
       }
     }
@@ -32,6 +36,19 @@ public final class UnguardedNodes {
         .scheduler()
         .schedule(
             world.timing().keepalive().toNanos(), () -> confirmWhile(world, present, stillAbsent));
+  }
+
+  /** As {@link #confirmWhile}, but only for storage. */
+  public static void confirmForStorageWhile(
+      World world, List<Machine> present, Machine absent, BooleanSupplier stillAbsent) {
+    if (stillAbsent.getAsBoolean()) {
+      present.stream().filter(it -> awaitsStorage(it, absent)).forEach(it -> confirm(it, absent));
+      world
+          .scheduler()
+          .schedule(
+              world.timing().keepalive().toNanos(),
+              () -> confirmForStorageWhile(world, present, absent, stillAbsent));
+    }
   }
 
   /** A daemon notices a repair at its next feed, which is due within a fraction of deadtime. */
@@ -49,6 +66,14 @@ public final class UnguardedNodes {
     return !world.clusterSetup().requiresMajority()
         && machine.badSignatureCount() >= 3
         && Verdicts.subjectsOf(machine, "peer_key_differs").contains(absent.name().text());
+  }
+
+  /** The operator acts only if the status asks for it. */
+  private static boolean awaitsStorage(Machine machine, Machine absent) {
+    return machine.status().stream()
+        .flatMap(it -> it.condition().memberObstacles().stream())
+        .anyMatch(it ->
+            it.kind() == MemberObstacle.Kind.STORAGE_UNRELEASED && it.node().equals(absent.name()));
   }
 
   private static void confirm(Machine by, Machine absent) {

@@ -127,6 +127,42 @@ class AwaitedPeerTest extends AbstractEditedClusterTest {
     assertEquals(List.of(Kind.WAITING_FOR_ALL), obstacles("bob"));
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void nodeThatCannotSendDeclaresNoPeerDead(boolean namesReturn) {
+    start("alice bob", DISK);
+    cluster.machines(parse("alice bob")).forEach(Machine::powerCut);
+    Machine bob = cluster.machine("bob");
+    bob.start();
+    cluster.run(1);
+    bob.input(it -> it.setLinksUnresolved(bob.moment(), true));
+    cluster.run(120);
+    assertEquals(List.of(), hosts(DISK));
+    assertTrue(problems("bob").contains(Code.LINKS_UNRESOLVED));
+
+    if (namesReturn) {
+      bob.input(it -> it.setLinksUnresolved(bob.moment(), false));
+      cluster.run(15);
+    } else {
+      confirmAliceOff("bob");
+    }
+
+    assertEquals(List.of("bob"), hosts(DISK));
+  }
+
+  @Test
+  void peerThatTheDeviceReportsAsOffIsFencedBeforeAnythingStarts() {
+    bootWithoutAlice("alice bob fence wait_for_all");
+    Machine bob = cluster.machine("bob");
+
+    bob.input(it -> it.onPeerReportedOff(bob.moment(), cluster.machine("alice").name()));
+    assertEquals(List.of(), hosts(DISK));
+    cluster.run(30);
+
+    assertEquals(List.of("bob"), hosts(DISK));
+    assertEquals(List.of(), obstacles("bob"));
+  }
+
   @Test
   void waitForAllEndsWhenAReloadTurnsItOff() {
     bootWithoutAlice("alice bob fence wait_for_all");

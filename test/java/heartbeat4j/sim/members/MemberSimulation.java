@@ -454,7 +454,7 @@ final class MemberSimulation {
     Machine node = world.machine(obstacle.node());
     switch (obstacle.kind()) {
       case REMOVED_NODE_ALIVE -> retire(node);
-      case NODE_UNACCOUNTED, PROTECTION_MISSING, WAITING_FOR_ALL -> {
+      case NODE_UNACCOUNTED, PROTECTION_MISSING, WAITING_FOR_ALL, STORAGE_UNRELEASED -> {
         if (!target().nodes().contains(node.name()) || !node.daemonRuns()) {
           retire(node);
           by.submitCommand(new OperatorCommand.ConfirmFence(node.name()));
@@ -464,7 +464,11 @@ final class MemberSimulation {
         retireOtherThan(target());
         by.submitCommand(new OperatorCommand.AcceptMembers());
       }
-      case MEMBERS_DIFFER, OMITTED_BY_PEER, PEER_HOLDS_STARTS, PEER_KEY_DIFFERS -> {}
+      case MEMBERS_DIFFER,
+          OMITTED_BY_PEER,
+          PEER_HOLDS_STARTS,
+          PEER_KEY_DIFFERS,
+          LINKS_UNRESOLVED -> {}
     }
   }
 

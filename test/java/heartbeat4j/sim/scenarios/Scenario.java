@@ -8,6 +8,7 @@ import heartbeat4j.protocol.model.LinkName;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.policy.AddressLease;
 import heartbeat4j.protocol.model.policy.Check;
+import heartbeat4j.protocol.model.policy.Exclusivity;
 import heartbeat4j.protocol.model.policy.Failback;
 import heartbeat4j.protocol.model.policy.FlapLimit;
 import heartbeat4j.protocol.model.policy.GroupMoves;
@@ -18,6 +19,7 @@ import heartbeat4j.protocol.model.policy.Timing;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.protocol.model.resource.ResourceIdentity;
 import heartbeat4j.protocol.model.resource.Verb;
 import heartbeat4j.protocol.model.status.Status;
 import heartbeat4j.protocol.model.step.Event;
@@ -47,6 +49,8 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Random;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -89,6 +93,7 @@ public final class Scenario {
   private boolean quorum = true;
   private boolean selfFence;
   private boolean waitForAll;
+  private final SortedMap<String, Boolean> exclusive = new TreeMap<>();
   private Method method = Method.SHA1;
   private GroupMoves moves = GroupMoves.TOGETHER;
   private String[] pings = {};
@@ -202,6 +207,9 @@ public final class Scenario {
       case "groups_move" -> moves = GroupMoves.valueOf(words[1].toUpperCase(Locale.ROOT));
       case "self_fence" -> selfFence = words[1].equals("watchdog");
       case "wait_for_all" -> waitForAll = words[1].equals("on");
+      case "exclusive" ->
+          exclusive.put(
+              ResourceIdentity.of(Resource.parse(words[1])).name(), words[2].equals("yes"));
       case "auth" -> method = Method.valueOf(words[1].toUpperCase(Locale.ROOT));
       case "quorum" -> quorum = words[1].equals("on");
       default -> throw new IllegalArgumentException("no such setting: " + words[0]);
@@ -251,6 +259,7 @@ public final class Scenario {
       world.get().setLease(lease);
       world.get().setSelfFence(selfFence);
       world.get().setWaitForAll(waitForAll);
+      world.get().setExclusivity(new Exclusivity(exclusive));
       world.get().setProbesAddresses(probesAddresses);
       world.get().setFlaps(flaps);
       world.get().setTiebreaker(new Tiebreaker(tiebreakers.stream().map(NodeName::of).toList()));

@@ -10,6 +10,7 @@ import heartbeat4j.protocol.model.status.StatusDocument;
 import heartbeat4j.protocol.model.step.Event.OperatorCommand;
 import heartbeat4j.sim.checks.MajoritySafety;
 import heartbeat4j.sim.faults.Chaos;
+import heartbeat4j.sim.faults.UnguardedNodes;
 import heartbeat4j.sim.world.Machine;
 import heartbeat4j.sim.world.Row;
 import heartbeat4j.sim.world.Time;
@@ -38,6 +39,8 @@ public final class RestartWithAbsentNode {
   /** When the absent node lost its power; empty if it has shut down or was fenced. */
   private OptionalLong powerCutAt = OptionalLong.empty();
 
+  private boolean isNodeAbsent;
+
   public RestartWithAbsentNode(World world, long seed, Chaos chaos) {
     this.world = world;
     this.chaos = chaos;
@@ -57,6 +60,8 @@ public final class RestartWithAbsentNode {
     }
     chaos.keepOff(List.of(absent));
     remove(absent, any(present));
+    isNodeAbsent = true;
+    UnguardedNodes.confirmForStorageWhile(world, present, absent, () -> isNodeAbsent);
     awaitLiveness.accept(present);
     if (world.database().isPresent()
         && world.failback() != Failback.OFF
@@ -71,6 +76,7 @@ public final class RestartWithAbsentNode {
     }
     restart(any(present));
     world.trace(absent.name(), "COMES BACK");
+    isNodeAbsent = false;
     chaos.keepOff(List.of());
     chaos.start(absent);
     awaitLiveness.accept(world.machines());

@@ -30,7 +30,7 @@ public record ClusterFile(
   /** The fencing settings, given those of a node with a device. */
   FenceRules fenceRules(FenceRules withDevice) {
     FenceRules rules = fenceDevice ? withDevice : FenceRules.NONE;
-    return new FenceRules(rules.device(), rules.stopFailure(), waitForAll);
+    return new FenceRules(rules.device(), rules.stopFailure(), waitForAll, rules.exclusivity());
   }
 
   Quorum quorumRules() {

@@ -30,6 +30,16 @@ public record ResourceSlot(Group line, int index) implements Comparable<Resource
     return disk.isPresent() && disk.equals(PhysicalDisk.mountedBy(other.resource()));
   }
 
+  /** A disk or volume that loses data if it is active on two hosts. */
+  public boolean isExclusiveStorage() {
+    return isExclusiveStorage(resource());
+  }
+
+  public static boolean isExclusiveStorage(Resource resource) {
+    return PhysicalDisk.mountedBy(resource).isPresent()
+        || List.of("LVM", "drbddisk").contains(resource.script());
+  }
+
   /** An address that the kernel removes when its lease expires. */
   public boolean isAddress() {
     return SimulatedLeases.isAddress(line, index);

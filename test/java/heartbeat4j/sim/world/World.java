@@ -5,6 +5,7 @@ import heartbeat4j.protocol.model.LinkName;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.NodeUuid;
 import heartbeat4j.protocol.model.policy.AddressLease;
+import heartbeat4j.protocol.model.policy.Exclusivity;
 import heartbeat4j.protocol.model.policy.Failback;
 import heartbeat4j.protocol.model.policy.FenceRules;
 import heartbeat4j.protocol.model.policy.FlapLimit;
@@ -85,6 +86,7 @@ public final class World {
   private AddressLease lease = new AddressLease.Auto();
   private boolean probesAddresses = true;
   private boolean waitForAll;
+  private Exclusivity exclusivity = Exclusivity.RECOGNISED;
   private boolean movedManually;
   private FlapLimit flaps = FlapLimit.OFF;
   private ScriptLimits limits =
@@ -257,7 +259,11 @@ public final class World {
 
   private FenceRules fenceRules() {
     FenceRules rules = fences.map(SimulatedFences::rules).orElse(FenceRules.NONE);
-    return new FenceRules(rules.device(), rules.stopFailure(), waitForAll);
+    return new FenceRules(rules.device(), rules.stopFailure(), waitForAll, exclusivity);
+  }
+
+  public void setExclusivity(Exclusivity declared) {
+    exclusivity = declared;
   }
 
   public void setWaitForAll(boolean on) {

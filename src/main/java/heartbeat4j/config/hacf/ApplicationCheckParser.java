@@ -1,7 +1,6 @@
 package heartbeat4j.config.hacf;
 
 import heartbeat4j.config.model.ApplicationCheck;
-import heartbeat4j.config.model.HostFacts;
 import heartbeat4j.protocol.model.policy.Monitor;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -37,7 +36,7 @@ final class ApplicationCheckParser {
   }
 
   /** Empty if the line has no URL or command, or after an error. */
-  static Optional<ApplicationCheck> parse(HostFacts host, DirectiveOptions options) {
+  static Optional<ApplicationCheck> parse(ConfigDraft draft, DirectiveOptions options) {
     if (options.has(URL)) {
       return parseUrl(options);
     }
@@ -50,7 +49,7 @@ final class ApplicationCheckParser {
       return Optional.empty();
     }
     String user = options.valueOrDefault(USER, "root");
-    return CommandValidator.parseValue(host, options, text, user)
+    return CommandValidator.parseValue(draft, options, text, user)
         .map(it -> new ApplicationCheck.Command(it.text(), it.program(), it.arguments(), user));
   }
 

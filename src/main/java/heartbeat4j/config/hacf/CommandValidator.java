@@ -25,12 +25,14 @@ final class CommandValidator {
           "(|ba|da|k|z|a)sh|busybox|env|timeout|nice|ionice|nohup|setsid|stdbuf|flock"
               + "|python[0-9.]*|perl|ruby|php[0-9.]*|node|lua[0-9.]*|tclsh|expect");
 
+  private final ConfigDraft draft;
   private final HostFacts host;
   private final DirectiveOptions options;
   private final String user;
 
-  private CommandValidator(HostFacts host, DirectiveOptions options, String user) {
-    this.host = host;
+  private CommandValidator(ConfigDraft draft, DirectiveOptions options, String user) {
+    this.draft = draft;
+    this.host = draft.hostFacts;
     this.options = options;
     this.user = user;
   }
@@ -39,7 +41,7 @@ final class CommandValidator {
    * Returns the command for {@code sh -c "exec ..."}, with the full path of its program. Reports an
    * error and returns empty if the command cannot be run or is unsafe.
    */
-  static Optional<String> parse(HostFacts host, DirectiveOptions options, String user) {
+  static Optional<String> parse(ConfigDraft draft, DirectiveOptions options, String user) {
     String text = options.remainingText().strip();
     if (text.isEmpty()) {
       if (options.isValid()) {
@@ -47,7 +49,7 @@ final class CommandValidator {
       }
       return Optional.empty();
     }
-    CommandValidator validator = new CommandValidator(host, options, user);
+    CommandValidator validator = new CommandValidator(draft, options, user);
     return validator
         .read(text)
         .filter(validator::hasNoMisplacedOption)
@@ -57,15 +59,17 @@ final class CommandValidator {
 
   /** As {@link #parse}, for a command that is the value of an option. */
   static Optional<CommandText> parseValue(
-      HostFacts host, DirectiveOptions options, String text, String user) {
-    CommandValidator validator = new CommandValidator(host, options, user);
+      ConfigDraft draft, DirectiveOptions options, String text, String user) {
+    CommandValidator validator = new CommandValidator(draft, options, user);
     return validator.read(text).flatMap(validator::validate);
   }
 
   private Optional<CommandText> read(String text) {
     if (!host.userExists(user) || host.user(user).isEmpty()) {
-      options.error("there is no user %s on this host", ConfigText.quoted(user));
-      return Optional.empty();
+      // The account may come from a directory server that is down while this host boots.
+      draft.hazards.add(
+          options.reportHazard(
+              "there is no user %s on this host".formatted(ConfigText.quoted(user))));
     }
     return switch (CommandText.parse(text)) {
       case Reading.Bad(String error) -> {

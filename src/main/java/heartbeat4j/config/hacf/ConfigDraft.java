@@ -8,6 +8,7 @@ import heartbeat4j.config.model.Configuration.Client;
 import heartbeat4j.config.model.Directive;
 import heartbeat4j.config.model.FenceMethod;
 import heartbeat4j.config.model.Guarantee;
+import heartbeat4j.config.model.Hazard;
 import heartbeat4j.config.model.HostFacts;
 import heartbeat4j.config.model.ListenAddress;
 import heartbeat4j.config.model.MediumConfig;
@@ -16,6 +17,7 @@ import heartbeat4j.protocol.model.policy.AddressLease;
 import heartbeat4j.protocol.model.policy.Failback;
 import heartbeat4j.protocol.model.policy.FlapLimit;
 import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.GroupName;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
@@ -78,6 +80,7 @@ public final class ConfigDraft {
   public Optional<ListenAddress> metrics = Optional.empty();
   final HealthDraft health = new HealthDraft();
   public final ResourceTimeoutParser timeouts = new ResourceTimeoutParser();
+  public final ExclusiveParser exclusive = new ExclusiveParser();
   public final ReplicationParser replication = new ReplicationParser(this);
   public final GroupNameParser groupNames = new GroupNameParser(this);
 
@@ -87,6 +90,10 @@ public final class ConfigDraft {
   public final Map<String, String> env = new LinkedHashMap<>();
 
   public final List<AddressFault> addressFaults = new ArrayList<>();
+  public final List<Hazard> hazards = new ArrayList<>();
+
+  /** The line of each group in haresources. */
+  public final Map<GroupName, Place> groupPlaces = new HashMap<>();
 
   public ConfigDraft(String file, HostFacts hostFacts, Problems problems, NodeName self) {
     this.file = file;

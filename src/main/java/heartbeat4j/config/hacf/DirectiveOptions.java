@@ -5,6 +5,7 @@ import com.google.errorprone.annotations.FormatString;
 import heartbeat4j.config.diagnostics.Problems.Place;
 import heartbeat4j.config.explain.HealthExplanation;
 import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.config.model.Hazard;
 import heartbeat4j.config.syntax.ValueParser;
 import heartbeat4j.protocol.model.Durations;
 import java.time.Duration;
@@ -339,6 +340,11 @@ final class DirectiveOptions {
   @FormatMethod
   void warn(@FormatString String format, Object... arguments) {
     place.warn("%s: %s", subject, String.format(format, arguments));
+  }
+
+  /** A starting daemon accepts the line with a warning, but a reload does not. */
+  Hazard reportHazard(String text) {
+    return Hazard.report(place, subject + ": " + text, _ -> false);
   }
 
   @FormatMethod

@@ -158,7 +158,7 @@ final class HealthDirectiveParser {
     Duration timeout = options.parseDuration("timeout", interval, TIMEOUT_MIN, TIME_MAX);
     options.noteIfTimeoutIsLong(interval, timeout, parseRiseOrFall(options, "fall", FALL_DEFAULT));
     String user = options.valueOrDefault("user", "root");
-    Optional<String> command = CommandValidator.parse(draft.hostFacts, options, user);
+    Optional<String> command = CommandValidator.parse(draft, options, user);
     if (command.isPresent()) {
       addTrackedCheck(
           place,
@@ -285,7 +285,7 @@ final class HealthDirectiveParser {
     }
     Duration timeout = options.parseDuration("timeout", NOTIFY_TIMEOUT, TIMEOUT_MIN, TIME_MAX);
     String user = options.valueOrDefault("user", "root");
-    Optional<String> command = CommandValidator.parse(draft.hostFacts, options, user);
+    Optional<String> command = CommandValidator.parse(draft, options, user);
     List<String> arguments = ConfigText.splitWords(options.remainingText());
     if (command.isPresent()
         && arguments.size() == 2

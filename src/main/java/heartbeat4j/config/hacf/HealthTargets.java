@@ -78,7 +78,7 @@ public final class HealthTargets {
         withTimeout.add(monitor);
       }
       if (configDraft.mayRunHere(line.getKey().group())) {
-        ApplicationCheckParser.parse(configDraft.hostFacts, line.getValue().options())
+        ApplicationCheckParser.parse(configDraft, line.getValue().options())
             .ifPresent(check -> applicationChecks.put(monitor, check));
       }
     }

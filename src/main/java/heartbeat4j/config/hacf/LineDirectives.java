@@ -49,6 +49,7 @@ final class LineDirectives {
           health.parseDirective(place, directive, rest);
       case GROUP_NAME -> draft.groupNames.parseLine(place, ConfigText.splitWords(rest));
       case REPLICATION -> draft.replication.parseLine(place, rest);
+      case EXCLUSIVE -> draft.exclusive.parseLine(place, ConfigText.splitWords(rest));
       case RESOURCE_TIMEOUT -> draft.timeouts.parseLine(place, rest);
       case PREEMPT_DELAY ->
           new FailbackDirectiveParser(draft).parsePreemptDelay(place, ConfigText.splitWords(rest));

@@ -11,11 +11,10 @@ import heartbeat4j.protocol.model.resource.ResourceIdentity;
 import heartbeat4j.protocol.model.resource.ResourceIdentity.Kind;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Warns about storage that may be active on two nodes, and about resources in several lines. */
+/** Warns about resources in several lines of one node. */
 final class ExclusionChecks {
   private record Line(Place place, Group group) {}
 
@@ -29,6 +28,7 @@ final class ExclusionChecks {
   }
 
   void checkGroup(Place place, Group group) {
+    draft.groupPlaces.put(group.name(), place);
     if (draft.nodes.size() > 1) {
       group.resources().forEach(resource -> checkResource(new Line(place, group), resource));
     }
@@ -44,12 +44,6 @@ final class ExclusionChecks {
           && identity.kind() != Kind.STATELESS
           && !sameNode.group().equals(line.group())) {
         checkSharedResource(line, sameNode, quotedResource);
-      }
-    } else if (identity.kind() == Kind.STORAGE) {
-      if (earlier.isEmpty()) {
-        warnIfStorageUnfenced(line.place(), quotedResource);
-      } else {
-        warnOfStorageOnTwoNodes(line.place(), earlier.values().iterator().next(), quotedResource);
       }
     }
     earlier.putIfAbsent(line.group().preferredNode(), line);
@@ -79,25 +73,5 @@ final class ExclusionChecks {
         group.order().size() > 1
             ? group.order()
             : draft.nodes.stream().filter(it -> !draft.witnesses.contains(it)).toList());
-  }
-
-  private void warnIfStorageUnfenced(Place place, String quotedResource) {
-    if (draft.exclusionGuarantee().protectsStorage()) {
-      return;
-    }
-    List<String> nodes = draft.nodesWithoutFenceDevice().stream().map(NodeName::text).toList();
-    place.warn(
-        "storage resource %s may become active on two nodes, which corrupts its data; %s",
-        quotedResource,
-        draft.stonithHosts.isEmpty()
-            ? "configure a fencing device, or quorum with \"self_fence watchdog\""
-            : "add a fencing device (stonith_host) for " + String.join(", ", nodes));
-  }
-
-  private static void warnOfStorageOnTwoNodes(Place place, Line other, String quotedResource) {
-    place.warn(
-        "storage resource %s is also in line %d, which belongs to %s: it will be active on"
-            + " both nodes, even with fencing; give both lines to one node",
-        quotedResource, other.place().line(), other.group().preferredNode());
   }
 }

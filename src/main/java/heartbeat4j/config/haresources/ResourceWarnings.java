@@ -12,8 +12,10 @@ import heartbeat4j.config.model.AgentAdapter;
 import heartbeat4j.config.model.Capability;
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.DatabaseResource;
+import heartbeat4j.config.model.Hazard;
 import heartbeat4j.config.model.HostFacts;
 import heartbeat4j.protocol.model.policy.AddressLease;
+import heartbeat4j.protocol.model.policy.Policy;
 import heartbeat4j.protocol.model.resource.AddressArgument;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.Resource;
@@ -21,11 +23,11 @@ import heartbeat4j.protocol.model.resource.ResourceIdentity;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /** Warns about resources that are accepted at startup but would fail or surprise at a takeover. */
 final class ResourceWarnings {
@@ -35,6 +37,9 @@ final class ResourceWarnings {
 
   /** The prefix of the variables that a lease-aware script uses; IPaddr delegates to IPaddr2. */
   private static final String LEASE_VARIABLE_PREFIX = "HA_ADDRESS_";
+
+  /** Each bundled script has this in its header; one that has replaced it has other rules. */
+  private static final String BUNDLED_MARK = "haresources:";
 
   private final HostFacts host;
   private final AddressWarnings addresses;
@@ -116,11 +121,18 @@ final class ResourceWarnings {
         units.unitOf(resource).ifPresent(unit -> warnIfUnitStartsAtBoot(place, unit));
       }
     } else if (checked.add(script)) {
-      SafeFiles.warnIfUnsafe(host, place, path.get(), true);
+      checkPermissions(place, script, path.get());
       HeartbeatFiles.findMissing(host, path.get()).forEach(finding -> place.warn("%s", finding));
       bootServices.bootStartWarning(script).ifPresent(finding -> place.warn("%s", finding));
       AddressArgument.of(resource).ifPresent(_ -> checkLeaseSupport(place, script, path.get()));
     }
+    BundledArguments.findFault(resource)
+        .filter(
+            _ -> host.readResourceScript(script).map(it -> it.contains(BUNDLED_MARK)).orElse(true))
+        .map(it -> ConfigText.quoted(resource.text()) + ": " + it)
+        .ifPresent(it ->
+            draft.hazards.add(
+                Hazard.report(place, it, running -> runs(running, resource::equals))));
     if (script.equals("Filesystem") && resource.arguments().size() > 1) {
       warnIfUnitStartsAtBoot(place, SystemdUnits.mountUnitName(resource.arguments().get(1)));
     }
@@ -182,44 +194,34 @@ final class ResourceWarnings {
     }
   }
 
+  /** Whoever can change the daemon's own copy of a script can change the daemon too. */
+  private void checkPermissions(Place place, String script, String path) {
+    for (String fault : SafeFiles.findFaults(host, path, /* executed= */ true)) {
+      if (isPartOfTheProgram(path)) {
+        place.warn("%s", fault);
+      } else {
+        draft.hazards.add(
+            Hazard.report(
+                place, fault, running -> runs(running, it -> it.script().equals(script))));
+      }
+    }
+  }
+
+  private boolean isPartOfTheProgram(String path) {
+    return !path.startsWith(host.configDirectory() + "/") && !path.startsWith("/etc/init.d/");
+  }
+
+  private static boolean runs(Policy policy, Predicate<Resource> wanted) {
+    return policy.groups().stream().flatMap(it -> it.resources().stream()).anyMatch(wanted);
+  }
+
   /** Runs the checks that need the whole file. */
   void runWholeFileChecks(List<Group> groups) {
     checkOverlappingGroups(groups);
-    Map<String, Group> groupsByMountPoint = new HashMap<>();
-    groups.forEach(group -> mountPoints(group).forEach(it -> groupsByMountPoint.put(it, group)));
-    groups.forEach(group -> checkNestedMounts(group, groupsByMountPoint));
     databases.checkOtherServices();
     OwnAddresses.check(draft, addresses.virtualIps());
     addresses.checkRoutes();
     draft.addressFaults.addAll(addresses.faults());
-  }
-
-  /** A file system cannot be unmounted without the mounts below it. */
-  private void checkNestedMounts(Group inner, Map<String, Group> groupsByMountPoint) {
-    Set<String> own = new LinkedHashSet<>(mountPoints(inner));
-    Set<String> above = new LinkedHashSet<>();
-    for (String path : own) {
-      for (int end = path.lastIndexOf('/'); end > 0; end = path.lastIndexOf('/', end - 1)) {
-        above.add(path.substring(0, end));
-      }
-    }
-    above.removeAll(own);
-    above.retainAll(groupsByMountPoint.keySet());
-    for (String top : above) {
-      places
-          .get(inner.name().text())
-          .warn(
-              "the stop of the group %s also unmounts this group's file system below %s;"
-                  + " put both on one line, or mount it elsewhere",
-              ConfigText.quoted(groupsByMountPoint.get(top).name().text()), ConfigText.quoted(top));
-    }
-  }
-
-  private static List<String> mountPoints(Group group) {
-    return group.resources().stream()
-        .flatMap(it -> ResourceIdentity.withMountPoint(it).stream().skip(1))
-        .map(ResourceIdentity::name)
-        .toList();
   }
 
   /** Heartbeat merges two lines if the first resource of one also occurs in the other. */

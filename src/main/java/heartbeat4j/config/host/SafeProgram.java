@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Follows a program's path link by link, as the kernel does, and finds every place where another
@@ -47,15 +48,24 @@ public final class SafeProgram {
   /**
    * Checks an absolute path.
    *
-   * @param user the user who runs the program; must exist
+   * @param user the user who runs the program
    * @param executed whether the file is executed rather than read by an interpreter
    */
   public static Verdict check(HostFacts host, String user, String path, boolean executed) {
-    SafeProgram walk = new SafeProgram(host, user, host.user(user).orElseThrow(), path);
+    SafeProgram walk =
+        new SafeProgram(host, user, host.user(user).orElseGet(() -> assumeUser(host, path)), path);
     if (host.areFilesKnown()) {
       walk.checkPathComponents(executed);
     }
     return new Verdict(List.copyOf(walk.errors), List.copyOf(walk.warnings));
+  }
+
+  /** An account that cannot be looked up may be the file's owner, if that has no name either. */
+  private static User assumeUser(HostFacts host, String path) {
+    Optional<Entry> file = host.directoryEntry(path);
+    return new User(
+        file.filter(it -> it.owner().matches("\\d+")).map(Entry::userId).orElse(-1),
+        file.map(it -> Set.of(it.groupId())).orElse(Set.of()));
   }
 
   private void checkPathComponents(boolean executed) {

@@ -106,6 +106,7 @@ public enum Directive {
   SCRIPT_TIMEOUT(TIME, OWN, LOCAL, PUBLIC, RELOAD, "TIME", "timeout of resource start and stop"),
   RESOURCE_TIMEOUT(
       LINE, OWN, LOCAL, RESOURCE, RELOAD, "NAME [start=TIME] [stop=TIME]", "timeout override"),
+  EXCLUSIVE(LINE, OWN, LOCAL, RESOURCE, RELOAD, "NAME yes|no", "whether a resource needs fencing"),
   REPLICATION(
       LINE,
       OWN,

@@ -1,5 +1,6 @@
 package heartbeat4j.config.model;
 
+import heartbeat4j.protocol.model.policy.Exclusivity;
 import heartbeat4j.protocol.model.policy.FenceDevice;
 import heartbeat4j.protocol.model.policy.FenceRules;
 import heartbeat4j.protocol.model.policy.StopFailure;
@@ -11,9 +12,16 @@ import java.util.Optional;
  *
  * @param delay as in {@link FenceDevice}
  * @param waitForAll as in {@link FenceRules}
+ * @param waitsOnlyWhilePeerIsOn the wait is the default of a pair, which ends when the device
+ *     reports the peer as off
  */
 public record FenceConfig(
-    Optional<FenceMethod> method, Duration delay, StopFailure stopFailure, boolean waitForAll) {
+    Optional<FenceMethod> method,
+    Duration delay,
+    StopFailure stopFailure,
+    boolean waitForAll,
+    boolean waitsOnlyWhilePeerIsOn,
+    Exclusivity exclusivity) {
   /** A longer delay would prolong the outage too much. */
   public static final Duration DELAY_MAX = Duration.ofMinutes(10);
 
@@ -31,6 +39,7 @@ public record FenceConfig(
         method.map(
             fenceMethod -> new FenceDevice(fenceMethod.device(), fenceMethod.limit(), delay)),
         stopFailure,
-        waitForAll);
+        waitForAll,
+        exclusivity);
   }
 }

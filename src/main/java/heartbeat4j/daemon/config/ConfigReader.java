@@ -6,6 +6,7 @@ import heartbeat4j.config.diagnostics.Problem;
 import heartbeat4j.config.diagnostics.Severity;
 import heartbeat4j.config.haresources.AddressReload;
 import heartbeat4j.config.host.AgentChecks;
+import heartbeat4j.config.model.Hazard;
 import heartbeat4j.protocol.model.policy.Policy;
 import java.io.IOException;
 import java.io.InputStream;
@@ -47,11 +48,16 @@ public final class ConfigReader {
       case ConfigResult.Rejected(List<Problem> problems) ->
           problems.stream().filter(it -> it.severity() == Severity.ERROR).findFirst();
       case ConfigResult.Accepted accepted ->
-          AddressReload.refusal(
-              running,
-              accepted.configuration().policy(),
-              accepted.addressFaults(),
-              new LocalHostFacts(directory, Optional.empty()));
+          accepted.hazards().stream()
+              .filter(it -> !it.isPresentIn().test(running))
+              .map(Hazard::error)
+              .findFirst()
+              .or(() ->
+                  AddressReload.refusal(
+                      running,
+                      accepted.configuration().policy(),
+                      accepted.addressFaults(),
+                      new LocalHostFacts(directory, Optional.empty())));
     };
   }
 

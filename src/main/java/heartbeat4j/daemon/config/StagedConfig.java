@@ -24,7 +24,7 @@ public record StagedConfig(ConfigResult result, List<Problem> problems, HostFact
     LocalHostFacts host = new LocalHostFacts(directory, Optional.empty(), true, staged);
     ConfigResult result =
         ConfigReader.readAndValidate(name -> staged.apply(directory.resolve(name)), host);
-    List<Problem> problems = new ArrayList<>(result.problemsWithAddressErrors());
+    List<Problem> problems = new ArrayList<>(result.problemsOfAChange());
     DirectorFiles.validateAll(directory, result, false, staged).stream()
         .filter(DirectorFiles.Verdict::used)
         .forEach(it -> problems.addAll(it.problems()));

@@ -319,6 +319,14 @@ public final class Engine implements EventLoop.Driven {
     step(now, new Event.FenceFinished(attempt, result));
   }
 
+  public void setLinksUnresolved(Moment now, boolean unresolved) {
+    step(now, new Event.LinksUnresolved(unresolved));
+  }
+
+  public void onPeerReportedOff(Moment now, NodeName node) {
+    step(now, new Event.PeerReportedOff(node));
+  }
+
   public void onWatchdogReport(Moment now, Event.WatchdogReport report) {
     step(now, report);
   }

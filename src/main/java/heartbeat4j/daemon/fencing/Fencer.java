@@ -197,6 +197,26 @@ public final class Fencer implements AutoCloseable {
             .map(loop -> Threads.start("fence device test", loop));
   }
 
+  /** Called once, when the daemon starts. */
+  public void watchAbsentPeer() {
+    new AbsentPeerWatch(context, this::askWhetherOff).start();
+  }
+
+  /** Only a fence agent can tell. */
+  private void askWhetherOff(NodeName node, Consumer<Boolean> answer) {
+    configuredMethod()
+        .filter(it -> it instanceof FenceMethod.Agents && !closed)
+        .ifPresentOrElse(
+            it ->
+                testAndRecord(
+                    it,
+                    node,
+                    Source.PERIODIC_TEST,
+                    CHECK_TIMEOUT,
+                    _ -> answer.accept(reportedOff.containsKey(node))),
+            () -> answer.accept(false));
+  }
+
   /** Forgets what the agents have reported, because a line may now select another machine. */
   public void onDeviceChanged() {
     reportedOff.clear();

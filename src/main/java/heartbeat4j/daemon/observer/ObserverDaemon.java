@@ -114,7 +114,7 @@ public final class ObserverDaemon implements TapListener {
       case ConfigResult.Rejected(List<Problem> _) ->
           throw new StartRefusal(
               Daemon.EXIT_CONFIGURATION, ERROR, "Configuration error, observer not started.");
-      case ConfigResult.Accepted(Configuration configuration, _, _) -> {
+      case ConfigResult.Accepted(Configuration configuration, _, _, _) -> {
         if (configuration.nodes().size() != 2) {
           throw new StartRefusal(
               Daemon.EXIT_CONFIGURATION,

@@ -54,6 +54,7 @@ public final class Link {
   private final Devices devices;
   private final LinkListener listener;
   private final LongSupplier clock;
+  private volatile boolean awaitsPeerName;
   private final LinkStateTracker stateTracker;
   private final MembershipRefresher membership;
   private final LinkCounters counters = new LinkCounters();
@@ -111,6 +112,11 @@ public final class Link {
   /** Whether the sockets are open on an interface that has a carrier. */
   public boolean isOperational() {
     return sockets != null && device.carrier();
+  }
+
+  /** Whether it has no destination, because a host name has not resolved. */
+  public boolean awaitsPeerName() {
+    return awaitsPeerName;
   }
 
   public LinkCounts packetCounts() {
@@ -207,6 +213,7 @@ public final class Link {
       Routing.View view = routing.resolveCurrentRoute();
       endpoint = routing.endpointOf(view);
       device = view.device();
+      awaitsPeerName = view.route().destinations().isEmpty() && routing.hasUnresolvedName();
       LinkSockets current = sockets;
       if (current == null
           || !current.areOpen()

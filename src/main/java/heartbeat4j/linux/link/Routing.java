@@ -58,6 +58,11 @@ final class Routing {
     return peers.stream().anyMatch(peer -> !peer.lookup().isLiteral());
   }
 
+  boolean hasUnresolvedName() {
+    return peers.stream()
+        .anyMatch(it -> !(it.lookup().latestAnswer() instanceof HostLookup.Answer.Found));
+  }
+
   View resolveCurrentRoute() throws IOException {
     Device device = requireDeviceWithAddress();
     View view =

@@ -16,7 +16,8 @@ final class UserCommand {
         : COMMAND
             + "g=$(id -g \"$u\"); "
             + ProcessLauncher.SETUP_DONE
-            + "[ -n \"$g\" ] || exit 1; "
+            // As for a program that cannot be executed, so that a monitor restarts nothing.
+            + "[ -n \"$g\" ] || exit 126; "
             + "exec setpriv --reuid=\"$u\" --regid=\"$g\" --init-groups -- \"$@\"";
   }
 

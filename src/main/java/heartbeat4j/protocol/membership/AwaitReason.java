@@ -7,6 +7,9 @@ public enum AwaitReason {
   OTHER_KEY(
       "%1$s has sent only packets that fail authentication, so it may run groups and may have"
           + " removed this node; if it is off, run \"ha fence-confirm %1$s\""),
+  LINKS_UNRESOLVED(
+      "no heartbeat can be sent to %1$s, because the host names in ha.cf do not resolve; repair"
+          + " that or, if it is off, run \"ha fence-confirm %1$s\""),
   WAIT_FOR_ALL(
       "%1$s has sent no heartbeat, and wait_for_all is on; start it or, if it is off, run"
           + " \"ha fence-confirm %1$s\"");

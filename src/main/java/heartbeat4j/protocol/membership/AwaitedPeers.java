@@ -28,6 +28,8 @@ public final class AwaitedPeers {
   /** Set once a peer has joined or the startup wait is over; it ends {@code wait_for_all}. */
   private boolean clusterFormed;
 
+  private boolean linksUnresolved;
+
   public AwaitedPeers(List<Peer> peers) {
     this.peers = List.copyOf(peers);
   }
@@ -35,6 +37,7 @@ public final class AwaitedPeers {
   /** Continues the waits of this daemon's previous generation. */
   public void continueFrom(AwaitedPeers previous) {
     clusterFormed = previous.clusterFormed;
+    linksUnresolved = previous.linksUnresolved;
     rejectedPackets.putAll(previous.rejectedPackets);
     for (Peer peer : previous.peers) {
       if (peer.hasAwaitEnded()) {
@@ -77,6 +80,18 @@ public final class AwaitedPeers {
     rejectedPackets.merge(peer, 1, (count, _) -> Math.min(count + 1, REJECTED_PACKETS_MIN));
   }
 
+  public void setLinksUnresolved(boolean unresolved) {
+    linksUnresolved = unresolved;
+  }
+
+  /** The peer is then treated as without {@code wait_for_all}, so it is still fenced. */
+  public void onReportedOff(NodeName node) {
+    peers.stream()
+        .filter(it -> it.name().equals(node))
+        .filter(it -> it.awaitReason().equals(Optional.of(AwaitReason.WAIT_FOR_ALL)))
+        .forEach(Peer::stopAwaiting);
+  }
+
   /** Derives the {@link Peer#awaitReason} of every peer again. */
   public void update(Policy policy) {
     for (Peer peer : peers) {
@@ -90,6 +105,9 @@ public final class AwaitedPeers {
   private Optional<AwaitReason> reasonFor(Policy policy, Peer peer) {
     if (countsRejectedPackets(policy, peer) && hasOtherKey(peer)) {
       return Optional.of(AwaitReason.OTHER_KEY);
+    }
+    if (linksUnresolved && !policy.requiresMajority() && !peer.isDead()) {
+      return Optional.of(AwaitReason.LINKS_UNRESOLVED);
     }
     // After a planned restart, an absent peer is dead from the start or has a limited wait.
     boolean waitsForAll =

@@ -18,8 +18,17 @@ public final class VersionFloor {
 
   /** False for Heartbeat 3, for an unknown version, and for a build that has no number. */
   public static boolean excludes(String version) {
+    return isBefore(version, RELEASE);
+  }
+
+  /** Whether a peer of that version starts exclusive storage without proof that it is free. */
+  public static boolean takesStorageOnSilence(String version) {
+    return version.equals(PeerVersion.HEARTBEAT_3) || isBefore(version, "5.0.0");
+  }
+
+  private static boolean isBefore(String version, String release) {
     Matcher number = NUMBER.matcher(version);
     return number.lookingAt()
-        && Version.parse(number.group()).compareTo(Version.parse(RELEASE)) < 0;
+        && Version.parse(number.group()).compareTo(Version.parse(release)) < 0;
   }
 }

@@ -25,6 +25,24 @@ public record InterruptingReload(
 
   /** Why the configuration must not be loaded now, with the remedy. */
   Optional<String> findObstacle(Policy changed, Moment requestedAt) {
+    return findInterruptionObstacle(changed, requestedAt).or(() -> findStorageObstacle(changed));
+  }
+
+  /** The new storage could not start, and neither could the resources to its right. */
+  private Optional<String> findStorageObstacle(Policy changed) {
+    return ownership
+        .findUnconfirmedSilentPeer()
+        .filter(_ -> !changesClusterSettings(changed))
+        .flatMap(peer ->
+            changed
+                .findUnfencedStorageAddedTo(loaded)
+                .map(storage ->
+                    ("%s is silent, so %s could not start without fencing;"
+                            + " start or remove that node first")
+                        .formatted(peer, storage)));
+  }
+
+  private Optional<String> findInterruptionObstacle(Policy changed, Moment requestedAt) {
     return resources
         .findResourceInterruptedBy(changed.groups())
         .filter(_ -> !changesClusterSettings(changed))

@@ -327,6 +327,8 @@ public final class Node implements ClusterView {
           awaitedPeers.onPacketRejected(host);
         }
       }
+      case Event.LinksUnresolved(boolean unresolved) -> awaitedPeers.setLinksUnresolved(unresolved);
+      case Event.PeerReportedOff(NodeName peer) -> awaitedPeers.onReportedOff(peer);
       case Event.BuiltInCheck result -> condition.checks().onBuiltInCheck(now, result);
       case Event.AddressInterfaces interfaces ->
           condition.checks().setInterfaceChecks(now, interfaces);

@@ -78,7 +78,7 @@ final class Snapshot {
             silentNodes.diagnoses(),
             Stream.concat(
                     condition.memberChange().startObstacles().stream(),
-                    ownership.fences().takeoverObstacles(now).stream())
+                    ownership.takeoverObstacles().stream())
                 .toList(),
             findings),
         Stream.concat(condition.checks().views(now).stream(), resources.monitorViews(now).stream())

@@ -67,15 +67,34 @@ public final class CleanStops {
   public Map<NodeName, Obstacle> findObstaclesFromFailedLinks(Moment now) {
     Map<NodeName, Obstacle> obstacles = new TreeMap<>();
     Contacts contacts = new Contacts(now, policy, electorate);
-    if (electorate.majority().isRequired()
+    if (policy.nodes().size() > 2
         && !electorate.memberChange().blocksStarts()
         && policy.nodes().stream().allMatch(contacts::isPresent)
         && policy.nodes().stream().anyMatch(it -> !contacts.missingVoters(it).isEmpty())) {
       for (NodeName node : policy.nodes()) {
-        findObstacle(now, contacts, node).ifPresent(it -> obstacles.put(node, it));
+        findObstacle(now, contacts, node)
+            .or(() -> findUnreleasedStorage(now, contacts, node))
+            .ifPresent(it -> obstacles.put(node, it));
       }
     }
     return obstacles;
+  }
+
+  /** Without fencing, a successor may need the vote of every node that can own the storage. */
+  private Optional<Obstacle> findUnreleasedStorage(Moment now, Contacts contacts, NodeName owner) {
+    return candidacies.all().stream()
+        .filter(it -> it.hasUnfencedStorage() && holds(now, owner, it))
+        .map(it -> it.bundle().order())
+        .flatMap(nodes ->
+            nodes.stream()
+                .flatMap(one ->
+                    nodes.stream()
+                        .filter(other -> !other.equals(one))
+                        .flatMap(other -> describeLoss(contacts, one, other).stream())))
+        .findFirst()
+        .map(it ->
+            new Obstacle(
+                "its storage might wait for an operator, because " + it, /* linkFailed= */ true));
   }
 
   /** Why another owner needs the node's vote; this also forbids a planned restart. */

@@ -8,6 +8,7 @@ import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.message.Body;
 import heartbeat4j.protocol.model.message.HealthReport;
 import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.status.MemberObstacle;
 import heartbeat4j.protocol.model.status.Status;
 import heartbeat4j.protocol.model.step.Event;
 import heartbeat4j.protocol.model.step.Wait;
@@ -121,6 +122,16 @@ public abstract class ForwardingOwnership implements OwnershipProtocol {
   @Override
   public List<Wait> acquisitionWaits() {
     return delegate().acquisitionWaits();
+  }
+
+  @Override
+  public Optional<NodeName> findUnconfirmedSilentPeer() {
+    return delegate().findUnconfirmedSilentPeer();
+  }
+
+  @Override
+  public List<MemberObstacle> takeoverObstacles() {
+    return delegate().takeoverObstacles();
   }
 
   @Override

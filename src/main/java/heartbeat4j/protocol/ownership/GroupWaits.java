@@ -2,6 +2,7 @@ package heartbeat4j.protocol.ownership;
 
 import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.status.MemberObstacle;
 import heartbeat4j.protocol.model.step.Wait;
 import heartbeat4j.protocol.safety.voting.Candidacy;
 import heartbeat4j.protocol.safety.voting.Electorate;
@@ -47,6 +48,26 @@ final class GroupWaits {
         .map(GroupWaits::unreachableHolderWait)
         .ifPresent(waits::add);
     return waits;
+  }
+
+  /** One for each silent peer because of which exclusive storage runs nowhere. */
+  static List<MemberObstacle> storageObstacles(Moment now, BundleTable table) {
+    Electorate electorate = table.voting().electorate();
+    String text =
+        "%1$s is silent and may still write to the storage, and no fence device can stop it; once"
+            + " it is off, run \"ha fence-confirm %1$s\" on this node";
+    return table.candidacies().all().stream()
+        .filter(it -> table.voting().eligibility().isEligible(now, electorate.self(), it.claim()))
+        .filter(it ->
+            !electorate.anyPeerMatches(
+                peer -> peer.isLiveMember() && peer.stance(now, it.name()).mayBeRunning()))
+        .flatMap(it -> it.peerAwaitedForStorage().stream())
+        .filter(it -> it.peer().isDead() && !it.awaitsFence())
+        .map(PeerOwnershipState::name)
+        .distinct()
+        .map(it ->
+            new MemberObstacle(MemberObstacle.Kind.STORAGE_UNRELEASED, it, text.formatted(it)))
+        .toList();
   }
 
   private static Wait unreachableHolderWait(NodeName node) {

@@ -1,5 +1,6 @@
 package heartbeat4j.protocol.ownership;
 
+import heartbeat4j.protocol.model.status.MemberObstacle;
 import heartbeat4j.protocol.model.status.Status;
 import heartbeat4j.protocol.model.step.Wait;
 import java.util.List;
@@ -12,6 +13,9 @@ public interface OwnershipStatus extends OwnershipView, FenceSource {
 
   /** What prevents this node from taking the groups that it should own. */
   List<Wait> acquisitionWaits();
+
+  /** The silent peers that block a takeover, and that no node is going to fence. */
+  List<MemberObstacle> takeoverObstacles();
 
   /** The state of the tie-breakers, for status output; may be empty. */
   String describeTiebreakers();

@@ -26,6 +26,9 @@ public interface OwnershipView extends PhaseView {
   /** Why no new resource could start here after a change of haresources now, as a clause. */
   Optional<String> findStartObstacleAfterReload();
 
+  /** A dead peer that is no witness, and that is not known to be off. */
+  Optional<NodeName> findUnconfirmedSilentPeer();
+
   /** The peer, in a two-node cluster. */
   Optional<OnlyPeer> onlyPeer();
 

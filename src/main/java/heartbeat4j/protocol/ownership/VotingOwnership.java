@@ -20,6 +20,7 @@ import heartbeat4j.protocol.model.message.OwnershipReport;
 import heartbeat4j.protocol.model.message.OwnershipReport.Stance;
 import heartbeat4j.protocol.model.policy.CurrentPolicy;
 import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.status.MemberObstacle;
 import heartbeat4j.protocol.model.status.Status;
 import heartbeat4j.protocol.model.step.Action;
 import heartbeat4j.protocol.model.step.Event;
@@ -548,8 +549,7 @@ public final class VotingOwnership implements OwnershipProtocol {
     }
     List<Wait> waits = new ArrayList<>(GroupWaits.of(now, table));
     waits.addAll(fences.waitsAfterLocalStall(now));
-    fences
-        .takeoverObstacles(now)
+    takeoverObstacles()
         .forEach(
             it -> waits.add(Wait.atMostUntil(Moment.NEVER, "Groups are not acquired", it.text())));
     voting.adminRules().maintenanceEndWait().ifPresent(waits::add);
@@ -715,6 +715,24 @@ public final class VotingOwnership implements OwnershipProtocol {
   @Override
   public Optional<OnlyPeer> onlyPeer() {
     return electorate.onlyPeer().map(PeerOwnershipState::asOnlyPeer);
+  }
+
+  @Override
+  public Optional<NodeName> findUnconfirmedSilentPeer() {
+    return electorate.peers().stream()
+        .filter(it -> it.peer().isDead() && !it.state().hasEnded())
+        .map(PeerOwnershipState::name)
+        .filter(it -> !electorate.policy().quorum().isWitness(it))
+        .findFirst();
+  }
+
+  @Override
+  public List<MemberObstacle> takeoverObstacles() {
+    List<MemberObstacle> obstacles = new ArrayList<>(fences.takeoverObstacles(now));
+    if (obstacles.isEmpty() && phase().isStable()) {
+      obstacles.addAll(GroupWaits.storageObstacles(now, table));
+    }
+    return obstacles;
   }
 
   @Override

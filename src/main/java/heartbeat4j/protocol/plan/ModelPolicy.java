@@ -55,7 +55,11 @@ final class ModelPolicy {
         .self(member.name())
         .links(List.of(LINK))
         .fencing(
-            new FenceRules(fenceDeviceOf(snapshot, member, local), local.fencing().stopFailure()))
+            new FenceRules(
+                fenceDeviceOf(snapshot, member, local),
+                local.fencing().stopFailure(),
+                /* waitForAll= */ false,
+                local.fencing().exclusivity()))
         .health(new HealthRules(checks, List.of(), Duration.ZERO, Optional.empty()))
         .build();
   }

@@ -51,6 +51,7 @@ public final class Planner {
     requireSteadyState();
     if (change instanceof Change.Reload) {
       requirePredictableHealth();
+      requireStorageCanStart();
     }
     Model model = Model.of(snapshot, Claim::manual, timedOut);
     Set<GroupName> held = model.bundlesWithChangedOwner();
@@ -82,6 +83,18 @@ public final class Planner {
     if (!obstacles.isEmpty()) {
       throw new NoPlanException(
           "the cluster is not in a steady state: " + String.join("; ", obstacles));
+    }
+  }
+
+  /** The daemons would refuse that reload. */
+  private void requireStorageCanStart() throws NoPlanException {
+    for (Member member : snapshot.members()) {
+      if (member.presence() == ClusterSnapshot.Presence.SILENT
+          && !policyAfter.quorum().isWitness(member.name())
+          && policyAfter.findUnfencedStorageAddedTo(snapshot.policy()).isPresent()) {
+        throw new NoPlanException(
+            "%s is silent, so new storage cannot start without fencing".formatted(member.name()));
+      }
     }
   }
 

@@ -339,7 +339,11 @@ public final class GroupRunner {
   /** Whether the rule holds for a wanted resource that has not run since it was acquired. */
   boolean anyUnstartedResourceMatches(Predicate<Resource> rule) {
     return line.wanted().resources().stream()
-        .anyMatch(it -> resourcesRun.stream().noneMatch(it::isSameAs) && rule.test(it));
+        .anyMatch(it -> !hasRunSinceAcquired(it) && rule.test(it));
+  }
+
+  boolean hasRunSinceAcquired(Resource resource) {
+    return resourcesRun.stream().anyMatch(resource::isSameAs);
   }
 
   boolean wasScriptAborted() {

@@ -723,6 +723,14 @@ public final class ResourceTable implements LocalResources {
         .isPresent();
   }
 
+  /** Whether such a resource of its line has not run here since the group was acquired. */
+  public boolean hasUnstarted(GroupName name, Predicate<Resource> kind) {
+    return regrouping.configuredResources(name).stream()
+        .filter(kind)
+        .anyMatch(
+            it -> findRunner(name).filter(runner -> runner.hasRunSinceAcquired(it)).isEmpty());
+  }
+
   /** A running resource that a reload of these lines would stop, and restart or replace. */
   public Optional<Resource> findResourceInterruptedBy(List<Group> lines) {
     return interruptions(lines).findFirstOfReload();
@@ -754,7 +762,7 @@ public final class ResourceTable implements LocalResources {
    * Whether the group runs and was started here, by this daemon or the previous one. A probe alone
    * finds only the first resource, which may run for another line.
    */
-  boolean runsWholeLine(GroupName name) {
+  public boolean runsWholeLine(GroupName name) {
     return isRunning(name)
         && findRunner(name).filter(it -> !it.isPartlyStarted() || it.isLeftRunning()).isPresent();
   }

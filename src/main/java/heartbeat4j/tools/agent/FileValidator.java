@@ -28,7 +28,7 @@ record FileValidator(Path directory, DaemonEndpoint daemon) {
     List<String> errors = texts(files, it -> it.severity() == Severity.ERROR);
     List<String> warnings = texts(files, it -> it.severity() == Severity.WARNING);
     if (!errors.isEmpty()
-        || !(files.result() instanceof ConfigResult.Accepted(Configuration changed, _, _))) {
+        || !(files.result() instanceof ConfigResult.Accepted(Configuration changed, _, _, _))) {
       return new NodeFiles.Validation(
           errors, warnings, List.of(), List.of(), List.of(), Optional.empty(), false, false);
     }

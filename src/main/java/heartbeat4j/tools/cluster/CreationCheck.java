@@ -15,7 +15,7 @@ import java.util.Optional;
 /** Prepares the files of a new cluster, and reports all obstacles on all nodes in one run. */
 final class CreationCheck {
   private static final String STORAGE =
-      "storage needs fencing, or two nodes can write to it at once; write the files"
+      "storage needs fencing, or a failover waits for an operator; write the files"
           + " with --output /etc/ha.d, add a fence device to ha.cf, run ha apply, and"
           + " start heartbeat";
 

@@ -117,8 +117,7 @@ public final class CheckCommand implements Callable<Integer> {
     boolean migrating = daemon.filter(CheckCommand::hasHeartbeat3Peer).isPresent();
     List<Problem> problems =
         new ArrayList<>(
-            Heartbeat3Notes.mergeOrRemove(
-                result.problemsWithAddressErrors(), verbose || migrating));
+            Heartbeat3Notes.mergeOrRemove(result.problemsOfAChange(), verbose || migrating));
     problems.addAll(files.unreadableFileWarnings());
     if (live && result instanceof ConfigResult.Accepted accepted) {
       unwritableDirectoryWarning(accepted).ifPresent(problems::add);
@@ -255,6 +254,8 @@ public final class CheckCommand implements Callable<Integer> {
 
   private static String formatVerdict(ConfigResult result, List<Problem> problems) {
     return switch (result) {
+      case ConfigResult.Accepted accepted when !accepted.hazards().isEmpty() ->
+          "INVALID, ha apply would refuse it";
       case ConfigResult.Accepted _ ->
           countBySeverity(problems, Severity.ERROR) > 0
               ? "INVALID, a virtual IP would not start"

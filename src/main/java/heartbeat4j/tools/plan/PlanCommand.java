@@ -167,7 +167,7 @@ public final class PlanCommand implements Callable<Integer> {
         .filter(DirectorFiles.Verdict::used)
         .forEach(it -> problems.addAll(it.problems()));
     problems.removeIf(it -> it.severity() == Severity.NOTE);
-    if (!(checked instanceof ConfigResult.Accepted(Configuration changed, _, _))
+    if (!(checked instanceof ConfigResult.Accepted(Configuration changed, _, _, _))
         || problems.stream().anyMatch(it -> it.severity() == Severity.ERROR)) {
       return reportNoPlan("the configuration in " + directory + " is invalid", INVALID);
     }

@@ -16,6 +16,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -57,7 +58,8 @@ class ProtocolModelTest {
     "members.pml, CHANGE=MAKE_WITNESS, 79516",
     "members.pml, CHANGE=QUORUM_OFF, 129510",
     "members.pml, CHANGE=REPLACE, 602083",
-    "haresources.pml, WITHOUT=0, 665666"
+    "haresources.pml, WITHOUT=0, 665666",
+    "storage.pml, N=2, 2299"
   })
   void noReachableStateHasTwoOwners(String model, String macros, int states)
       throws IOException, InterruptedException {
@@ -97,7 +99,14 @@ class ProtocolModelTest {
     "haresources.pml, '', H5_PEER_RUNS",
     "haresources.pml, '', H5_PRIORITY",
     "haresources.pml, '', H6_UNREACHABLE",
-    "haresources.pml, '', H6_MISSED_RELOAD"
+    "haresources.pml, '', H6_MISSED_RELOAD",
+    "storage.pml, N=2, S1_ALL_VOTES",
+    "storage.pml, N=2, S1_OWN_VOTE",
+    "storage.pml, N=3, S1_FRESH_VOTES",
+    "storage.pml, N=2, S2_VOTE_ENDS",
+    "storage.pml, N=2, S2_HANDOVER_ENDS",
+    "storage.pml, N=3, S3_LAST_OWNER",
+    "storage.pml, N=3, S3_VOTE_DECLINES"
   })
   void removingARuleAllowsTwoOwners(String model, String macros, String rule)
       throws IOException, InterruptedException {
@@ -139,6 +148,13 @@ class ProtocolModelTest {
   void largerBoundsForkNoRecordAndLoseNoCommit(String model, String macros, int states)
       throws IOException, InterruptedException {
     assertComplete(search(model, macros, "-O2", LARGE_HASH_TABLE), states);
+  }
+
+  @Test
+  @Tag(SkippedTests.ON_REQUEST)
+  @EnabledIfSystemProperty(named = "model.large", matches = "true")
+  void storageOfThreeNodesIsNeverActiveTwice() throws IOException, InterruptedException {
+    assertComplete(search("storage.pml", "N=3", "-O2", LARGE_HASH_TABLE), 8_065_100);
   }
 
   /** Each configuration here has only behaviours of one that passes above with all its rules. */

@@ -12,11 +12,13 @@ import com.google.gson.JsonSerializationContext;
 import com.google.gson.JsonSerializer;
 import heartbeat4j.config.model.StartupSettings;
 import heartbeat4j.protocol.model.policy.AddressLease;
+import heartbeat4j.protocol.model.policy.Exclusivity;
 import heartbeat4j.protocol.model.policy.Monitor;
 import heartbeat4j.protocol.ownership.ClusterSnapshot;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 
@@ -40,6 +42,7 @@ public record PlanInput(
             .registerTypeAdapter(Optional.class, new OptionalJson())
             .registerTypeAdapter(OptionalInt.class, new OptionalIntJson())
             .registerTypeAdapter(Monitor.Method.class, new MonitorMethodJson())
+            .registerTypeAdapter(Exclusivity.class, new ExclusivityJson())
             .registerTypeHierarchyAdapter(AddressLease.class, new LeaseJson())
             .create();
   }
@@ -115,6 +118,16 @@ public record PlanInput(
     public JsonElement serialize(
         Monitor.Method value, Type type, JsonSerializationContext context) {
       return value == Monitor.Method.STATUS ? JsonNull.INSTANCE : new JsonPrimitive(value.name());
+    }
+  }
+
+  /** Omits the default, so that the snapshot of a daemon of 4.5.0 is read during an upgrade. */
+  private record ExclusivityJson() implements JsonSerializer<Exclusivity> {
+    @Override
+    public JsonElement serialize(Exclusivity value, Type type, JsonSerializationContext context) {
+      return value.declared().isEmpty()
+          ? JsonNull.INSTANCE
+          : context.serialize(Map.of("declared", value.declared()));
     }
   }
 

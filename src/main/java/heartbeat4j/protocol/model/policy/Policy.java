@@ -5,6 +5,7 @@ import static heartbeat4j.protocol.model.Invariants.check;
 import heartbeat4j.protocol.model.LinkName;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.Resource;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -83,6 +84,21 @@ public record Policy(
   /** Whether ownership is tracked per resource set: all groups of a node move together. */
   public boolean movesWholeResourceSets() {
     return nodes.size() < 2 || (nodes.size() == 2 && moves.advertisedMode() != GroupMoves.ALONE);
+  }
+
+  /** Whether nothing can switch a silent node off. */
+  public boolean lacksFencing() {
+    return fenceDevice().isEmpty() && !quorum.selfFence();
+  }
+
+  /** Exclusive storage that the former policy lacks, and that a silent peer would hold back. */
+  public Optional<Resource> findUnfencedStorageAddedTo(Policy former) {
+    List<Resource> known = former.groups.stream().flatMap(it -> it.resources().stream()).toList();
+    return groups.stream()
+        .flatMap(it -> it.resources().stream())
+        .filter(it -> lacksFencing() && fencing.exclusivity().includes(it))
+        .filter(it -> known.stream().noneMatch(it::isSameAs))
+        .findFirst();
   }
 
   /** Whether an owner needs votes from a majority; never the case with two nodes. */

@@ -48,7 +48,7 @@ public record ResourceIdentity(Kind kind, String name) {
   public static final List<String> CLUSTER_FILE_SYSTEMS = List.of("gfs2", "ocfs2");
 
   private static final List<String> STORAGE =
-      List.of("Filesystem", "drbddisk", "drbd", "LVM", "LVM-activate", "Raid1");
+      List.of("Filesystem", "drbddisk", "drbd", "LVM", "LVM-activate", "Raid1", "mdraid", "ZFS");
 
   public static ResourceIdentity of(Resource resource) {
     String key = resource.key().what();
@@ -96,6 +96,17 @@ public record ResourceIdentity(Kind kind, String name) {
     return (namesDevice(resource) || localPath)
         && arguments.stream()
             .noneMatch(it -> CLUSTER_FILE_SYSTEMS.contains(it) || it.matches("(.*,)?r?bind(,.*)?"));
+  }
+
+  /**
+   * Whether the resource loses data if it is active on two nodes, as far as its name tells. That
+   * includes a read-only mount, which replays the journal. Network and cluster file systems do
+   * their own locking.
+   */
+  public static boolean needsFencing(Resource resource) {
+    boolean isMount =
+        agentOf(resource).equals("Filesystem") || resource.script().endsWith(".mount");
+    return isMount ? isExclusiveMount(resource) : isExclusiveStorage(resource);
   }
 
   private static boolean namesDevice(Resource resource) {

@@ -28,18 +28,24 @@ public record MemberObstacle(Kind kind, NodeName node, String text) {
     PROTECTION_MISSING,
     /** A peer has sent no heartbeat, but packets that fail authentication. */
     PEER_KEY_DIFFERS,
+    /** A peer has sent no heartbeat, and this node can send none because of unknown host names. */
+    LINKS_UNRESOLVED,
     /** A peer has sent no heartbeat, and {@code wait_for_all} is on. */
-    WAITING_FOR_ALL
+    WAITING_FOR_ALL,
+    /** A silent peer may have exclusive storage active, and nothing can switch it off. */
+    STORAGE_UNRELEASED
   }
 
   public StatusProblem toProblem() {
     String effect =
-        kind == Kind.PROTECTION_MISSING
+        kind == Kind.PROTECTION_MISSING || kind == Kind.STORAGE_UNRELEASED
             ? "a takeover waits: "
             : "no group can start or fail over: ";
     return new StatusProblem(
         StatusProblem.Code.valueOf(kind.name()),
-        StatusProblem.Severity.WARNING,
+        kind == Kind.STORAGE_UNRELEASED
+            ? StatusProblem.Severity.CRITICAL
+            : StatusProblem.Severity.WARNING,
         node.text(),
         effect + text);
   }

@@ -212,9 +212,23 @@ public record StatusProblem(
         "no group starts, because the packets of %s fail authentication",
         "if this node was removed, disable heartbeat here; otherwise give both nodes the"
             + " same authkeys or, if %s is off, run `ha fence-confirm %s`"),
+    LINKS_UNRESOLVED(
+        "no group starts, because no heartbeat can be sent to %s",
+        "repair the name service or write addresses in ha.cf; if %s is off, run"
+            + " `ha fence-confirm %s`"),
     WAITING_FOR_ALL(
         "no group starts, because wait_for_all waits for %s",
         "start heartbeat on %s, or power it off and run `ha fence-confirm %s`"),
+    /** Critical. */
+    STORAGE_UNRELEASED(
+        "a takeover waits, because %s may still write to the storage",
+        "start heartbeat on %s or repair the link, or power it off and run `ha fence-confirm %s`"),
+    STORAGE_PEER_UNSAFE(
+        "a peer with an older version can start the storage a second time",
+        "upgrade that peer, or configure a fence device"),
+    STORAGE_CONFLICT(
+        "two lines of haresources damage each other's storage",
+        "run `ha check`, and correct haresources"),
     ALL_GROUPS_DISABLED("all groups are disabled", "to start a group, run `ha enable GROUP`"),
     /**
      * That host is probably a member that has never sent a heartbeat. Critical if no other node

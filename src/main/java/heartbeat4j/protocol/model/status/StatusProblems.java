@@ -31,7 +31,9 @@ public record StatusProblems(List<StatusProblem> list) {
           Code.PROTECTION_DIFFERS,
           Code.PROTECTION_MISSING,
           Code.PEER_KEY_DIFFERS,
-          Code.WAITING_FOR_ALL);
+          Code.LINKS_UNRESOLVED,
+          Code.WAITING_FOR_ALL,
+          Code.STORAGE_UNRELEASED);
 
   /** The overall state: that of the most severe problem. */
   public enum Verdict {

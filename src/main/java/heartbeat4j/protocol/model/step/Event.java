@@ -62,6 +62,9 @@ public sealed interface Event {
     }
   }
 
+  /** Whether no link can send, because the host names of the peers do not resolve. */
+  record LinksUnresolved(boolean unresolved) implements Event {}
+
   /** A local heartbeat link has lost or regained its carrier. */
   record CarrierChanged(LinkName link, boolean present) implements Event {}
 
@@ -164,6 +167,9 @@ public sealed interface Event {
 
   /** A fencing attempt has ended or was aborted. */
   record FenceFinished(FenceId attempt, FenceResult result) implements Event {}
+
+  /** The fence device reports a peer as off, so the startup wait need not outlast initdead. */
+  record PeerReportedOff(NodeName node) implements Event {}
 
   /** The result of an {@link Action.FeedWatchdog}. */
   sealed interface WatchdogReport extends Event {}

@@ -212,7 +212,7 @@ public final class Fences {
       change.onMemberStopped(member.name(), member.generationOffOr(member.newestKnownGeneration()));
     } else if (member.isGone(now)
         && !electorate.isReachableElsewhere(member)
-        && !voting.watchdog().needsManualFenceConfirm(member)) {
+        && !voting.needsManualFenceConfirm(member)) {
       change.onMemberReleased(member.name());
     }
   }
@@ -516,7 +516,7 @@ public final class Fences {
             .filter(it ->
                 it.awaitsFence()
                     || awaitReasonOf(it).isPresent()
-                    || voting.watchdog().needsManualFenceConfirm(it)
+                    || voting.needsManualFenceConfirm(it)
                     || (it.peer().isDead() && isUnaccounted(it)));
     if (member.isEmpty()) {
       return FenceLog.noPendingFenceRefusal(node);
@@ -662,6 +662,7 @@ public final class Fences {
       MemberObstacle.Kind kind =
           switch (awaited.get()) {
             case OTHER_KEY -> MemberObstacle.Kind.PEER_KEY_DIFFERS;
+            case LINKS_UNRESOLVED -> MemberObstacle.Kind.LINKS_UNRESOLVED;
             case WAIT_FOR_ALL -> MemberObstacle.Kind.WAITING_FOR_ALL;
           };
       return Optional.of(new MemberObstacle(kind, node, awaited.get().describe(node)));

@@ -6,6 +6,7 @@ import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.message.OwnershipReport.Handover;
 import heartbeat4j.protocol.model.message.OwnershipReport.Stance;
+import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.step.OwnershipReason;
 import heartbeat4j.protocol.resources.ResourceTable;
@@ -33,6 +34,7 @@ public final class Candidacy {
   private final ResourceTable resources;
   private final PlacementAdvisor placement;
   private final ClaimListener listener;
+  private final StorageGuarantee storage;
 
   /** For each peer that has restarted, the oldest incarnation whose votes still count. */
   private final Map<NodeName, Long> minIncarnations = new TreeMap<>();
@@ -58,6 +60,7 @@ public final class Candidacy {
     this.resources = resources;
     this.placement = placement;
     this.listener = listener;
+    this.storage = new StorageGuarantee(claim, voting, resources, this::hasVotedForThisNode);
   }
 
   public ClaimState claim() {
@@ -229,6 +232,7 @@ public final class Candidacy {
     placement.beginEvaluation(now, mayRunOnPeer);
     contested = isAlsoReportedByPeer(now);
     endHandoverIfObsolete(now, mayRunOnPeer);
+    storage.update(now, hasOwnVote);
     boolean hasVotes = stance().holdsVotes() && !now.hasReached(enoughVotesUntil(hasOwnVote));
     switch (stance()) {
       case IDLE -> evaluateIdle(now, mayRunOnPeer, mustRelease);
@@ -375,7 +379,10 @@ public final class Candidacy {
       Moment now, boolean mayRunOnPeer, boolean hasVotes, boolean mustRelease) {
     if (mustRelease || !isEligible(now)) {
       applyTransition(now, Transition.WITHDRAW);
-    } else if (hasVotes && !mayRunOnPeer && watchdogObstacle(now).isEmpty()) {
+    } else if (hasVotes
+        && !mayRunOnPeer
+        && watchdogObstacle(now).isEmpty()
+        && storage.permitsAcquisition()) {
       becomeOwner(now, Transition.WIN);
     } else if (mayRunOnPeer || placement.shouldYieldToBetterNode(now)) {
       applyTransition(now, Transition.WITHDRAW);
@@ -387,6 +394,24 @@ public final class Candidacy {
 
   public Optional<String> watchdogObstacle(Moment now) {
     return voting.watchdog().acquisitionObstacle(now, electorate, claim);
+  }
+
+  /** This node's vote for the bundle has gone to another node. */
+  void onVotedForPeer(Moment now, NodeName node) {
+    storage.onVotedFor(now, node);
+  }
+
+  public boolean hasUnfencedStorage() {
+    return storage.applies();
+  }
+
+  /** The peer because of which this node cannot start the bundle's exclusive storage. */
+  public Optional<PeerOwnershipState> peerAwaitedForStorage() {
+    return storage
+        .findAwaitedPeer()
+        .filter(_ ->
+            !stance().mayBeRunning()
+                || bundle().groups().stream().map(Group::name).anyMatch(storage::holdsBack));
   }
 
   private void evaluateOwning(Moment now, boolean hasVotes, boolean mustRelease) {
@@ -544,7 +569,8 @@ public final class Candidacy {
       return;
     }
     listener.onReleasing(to, reason, detail);
-    claim.setHandover(to);
+    claim.setHandover(storage.mayNameSuccessor() ? to : Optional.empty());
+    to.ifPresent(_ -> storage.onSuccessorNamed());
     handoverUntil = Moment.NEVER;
     applyTransition(
         now,
@@ -585,9 +611,10 @@ public final class Candidacy {
   }
 
   TargetState targetState(GroupName group, boolean mayStart) {
+    boolean heldBack = storage.holdsBack(group);
     return bundle().isNodeExcludedFromGroup(electorate.self(), group)
         ? TargetState.UNWANTED
-        : voting.adminRules().restrictTargetState(group, targetState(mayStart));
+        : voting.adminRules().restrictTargetState(group, targetState(mayStart && !heldBack));
   }
 
   TargetState targetState(boolean mayStart) {
@@ -609,7 +636,7 @@ public final class Candidacy {
   public boolean needsEvaluationEachStep() {
     // Which of two owners yields also depends on whom each has declared dead.
     return !isSettled()
-        || (stance() == Stance.OWNING && contested)
+        || (stance() == Stance.OWNING && (contested || storage.isPending()))
         || placement.mayChangeOnAnyHeartbeat();
   }
 

@@ -78,6 +78,7 @@ public final class Election {
     for (int round = 0; changed; round++) {
       check(round < ROUNDS_MAX, "the votes and claims for %s do not converge", names);
       changed = voter.updateVotes(now, parts, mayElect, candidacies.indexByPart());
+      evaluated.forEach(each -> reportVoteForPeer(now, each));
       List<Candidacy> nextRound = new ArrayList<>();
       for (Candidacy each : pending) {
         boolean stanceChanged = each.evaluate(now, hasOwnVote(each), mustRelease(now, phase, each));
@@ -142,6 +143,15 @@ public final class Election {
         unrestricted ? ready : ready.and(resources::hasStartedAllSinceAcquired);
     resources.setTargetStates(
         group -> candidacies.find(group).orElseThrow().targetState(group, allowed.test(group)));
+  }
+
+  private void reportVoteForPeer(Moment now, Candidacy candidacy) {
+    for (GroupName part : candidacy.bundle().parts()) {
+      voter
+          .currentVote(part)
+          .filter(it -> !it.equals(electorate.self()))
+          .ifPresent(it -> candidacy.onVotedForPeer(now, it));
+    }
   }
 
   private boolean ownsGroup(GroupName group) {

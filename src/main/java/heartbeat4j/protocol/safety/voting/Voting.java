@@ -27,6 +27,7 @@ public final class Voting {
   private final ReportRelay relay;
   private final WatchdogGuard watchdog;
   private final Transmitter transmitter;
+  private final ConfigConsistency consistency;
   private final VoteRenewal renewal = new VoteRenewal();
 
   /**
@@ -56,6 +57,7 @@ public final class Voting {
     this.returningPeers = new ReturningPeers(electorate);
     this.relay = new ReportRelay(electorate, consistency);
     this.watchdog = watchdog;
+    this.consistency = consistency;
     this.transmitter = transmitter;
   }
 
@@ -130,6 +132,18 @@ public final class Voting {
 
   public ReportRelay reportRelay() {
     return relay;
+  }
+
+  ConfigConsistency consistency() {
+    return consistency;
+  }
+
+  /** Whether only an operator can confirm that this silent peer runs nothing. */
+  public boolean needsManualFenceConfirm(PeerOwnershipState member) {
+    return watchdog.needsManualFenceConfirm(member)
+        || (member.peer().isDead()
+            && !member.state().hasEnded()
+            && StorageGuarantee.isAtStakeWith(electorate.policy(), member));
   }
 
   public WatchdogGuard watchdog() {
