@@ -70,7 +70,7 @@ public final class LocalHostFacts implements HostFacts {
   LocalHostFacts(
       Path directory, Optional<String> nodeName, boolean runsAgents, UnaryOperator<Path> staged) {
     this.staged = staged;
-    this.directory = directory.toAbsolutePath();
+    this.directory = directory.toAbsolutePath().normalize();
     this.nodeName = nodeName;
     this.runsAgents = runsAgents;
   }
