@@ -1,7 +1,5 @@
 package heartbeat4j.live.manual;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import heartbeat4j.live.lab.Lab;
 import heartbeat4j.live.lab.LabCondition;
 import heartbeat4j.live.lab.LabHost;
@@ -84,7 +82,7 @@ public class ManualIT {
           () -> lab.host("bob").run("cl_status", "nodestatus", "alice").line().equals("dead"));
 
       for (String name : List.of("alice", "bob")) {
-        assertTrue(lab.host(name).log("mails").contains("Subject: "), "mail from " + name);
+        lab.await("mail from " + name, () -> lab.host(name).log("mails").contains("Subject: "));
       }
     }
   }
