@@ -117,7 +117,7 @@ public final class Daemon {
     process.closeOnExit(components.metrics());
     components.metrics().start();
     process.closeOnExit(components.configFileMonitor());
-    components.configFileMonitor().start();
+    components.configFileMonitor().start(files);
     requireAllThreads();
     // Only now, so that a refused start leaves no copy.
     new LoadedFiles(options.paths().configuration(), options.paths().state()).saveAtStart();

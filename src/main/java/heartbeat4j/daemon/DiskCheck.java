@@ -1,7 +1,9 @@
 package heartbeat4j.daemon;
 
 import heartbeat4j.config.ConfigFiles;
+import heartbeat4j.config.ConfigResult;
 import heartbeat4j.config.diagnostics.Problem;
+import heartbeat4j.config.diagnostics.Severity;
 import heartbeat4j.config.model.Configuration;
 import heartbeat4j.config.model.StartupSettings;
 import heartbeat4j.daemon.config.WriteProbe;
@@ -10,6 +12,7 @@ import heartbeat4j.daemon.resource.DirectorManager;
 import heartbeat4j.daemon.runtime.DaemonContext;
 import heartbeat4j.linux.threads.Threads;
 import heartbeat4j.protocol.model.Notice;
+import heartbeat4j.protocol.model.policy.StorageConflict;
 import heartbeat4j.protocol.model.status.HelperStatus;
 import heartbeat4j.protocol.model.status.StatusDocument;
 import heartbeat4j.protocol.model.status.StatusProblem.Code;
@@ -55,6 +58,8 @@ final class DiskCheck implements AutoCloseable {
 
   private volatile List<StatusDocument.Helper> unfinishedChanges = List.of();
 
+  private volatile Optional<StatusDocument.Helper> hazard = Optional.empty();
+
   /** Why the last reload was refused although the files have no error. */
   private Optional<String> refusedChange = Optional.empty();
 
@@ -63,7 +68,8 @@ final class DiskCheck implements AutoCloseable {
     this.director = director;
   }
 
-  void start() {
+  void start(ConfigResult loaded) {
+    hazard = hazardRow(loaded);
     long seconds = INTERVAL.toSeconds();
     var _ =
         executor.scheduleWithFixedDelay(
@@ -137,6 +143,7 @@ final class DiskCheck implements AutoCloseable {
       context.log(Notice.Level.INFO, "The configuration on disk is usable again");
     }
     configurationFinding = found;
+    hazard = disk.error().isEmpty() ? hazardRow(disk.files()) : Optional.empty();
     unfinishedChanges =
         disk.usableConfiguration()
             .map(it -> UnfinishedChanges.find(context.configuration(), it, disk.authkeys()))
@@ -149,6 +156,21 @@ final class DiskCheck implements AutoCloseable {
     return changed.nodes().equals(running.nodes())
         && changed.groups().equals(running.groups())
         && StartupSettings.of(running).reloadRefusal(changed, true).isEmpty();
+  }
+
+  /** The first fault that only a starting daemon accepts. A storage conflict has its own row. */
+  static Optional<StatusDocument.Helper> hazardRow(ConfigResult files) {
+    if (files instanceof ConfigResult.Accepted accepted
+        && !StorageConflict.of(accepted.configuration().policy()).isEmpty()) {
+      return Optional.empty();
+    }
+    return files.problemsOfAChange().stream()
+        .filter(it -> it.severity() == Severity.ERROR)
+        .findFirst()
+        .map(DiskCheck::describeErrorLocation)
+        .map(it ->
+            StatusDocument.Helper.failed(
+                Code.CONFIGURATION_UNSAFE, "configuration", HelperStatus.AT_RISK, it));
   }
 
   /** Any user may read the status, and the text of an error may quote a password. */
@@ -175,6 +197,7 @@ final class DiskCheck implements AutoCloseable {
                 Code.CONFIGURATION_INVALID, "configuration on disk", HelperStatus.UNUSABLE, reason))
         .ifPresent(rows::add);
     rows.addAll(unfinishedChanges);
+    hazard.ifPresent(rows::add);
     stateFinding
         .map(reason ->
             StatusDocument.Helper.failed(

@@ -137,6 +137,10 @@ public record StatusProblem(
     CONFIGURATION_INVALID(
         "the configuration files of %s cannot be loaded",
         "run `ha check` as root on %s, correct the files and run ha reload"),
+    /** For example, another user can change a resource script. A starting daemon accepts that. */
+    CONFIGURATION_UNSAFE(
+        "the configuration of %s has a fault that a change must not introduce",
+        "run `ha check` as root on %s, correct the fault and run ha reload"),
     /** With less than 32 KiB free, the next start would fail. */
     STATE_UNWRITABLE(
         "the state directory of %s is full or not writable",
@@ -229,6 +233,13 @@ public record StatusProblem(
     STORAGE_CONFLICT(
         "two lines of haresources damage each other's storage",
         "run `ha check`, and correct haresources"),
+    /**
+     * The resource is down, disconnected or being resynchronised, or one of its disks has failed.
+     */
+    DRBD_DEGRADED(
+        "the disks of a DRBD resource of %s are not all up to date",
+        "wait for the resynchronisation, or repair the link or disk and run `drbdadm adjust all`"
+            + " on both nodes"),
     ALL_GROUPS_DISABLED("all groups are disabled", "to start a group, run `ha enable GROUP`"),
     /**
      * That host is probably a member that has never sent a heartbeat. Critical if no other node
