@@ -17,6 +17,7 @@ import heartbeat4j.balancer.model.ServerCheck;
 import heartbeat4j.balancer.model.ServiceAddress;
 import heartbeat4j.balancer.model.TrafficDistribution;
 import heartbeat4j.balancer.model.VirtualService;
+import heartbeat4j.balancer.nft.ForwardingGuard;
 import heartbeat4j.balancer.nft.NftDataPlane;
 import heartbeat4j.balancer.nft.NftProcess;
 import heartbeat4j.balancer.nft.NftTable;
@@ -26,6 +27,7 @@ import heartbeat4j.balancer.runtime.DirectorContext;
 import heartbeat4j.linux.threads.Threads;
 import heartbeat4j.protocol.model.Moment;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -169,17 +171,17 @@ public final class Director implements AutoCloseable {
     this.probeRunner = new ProbeRunner(context.programs());
     this.checkSupervisor = new CheckSupervisor(context.log());
     this.commands = new ServiceCommands(context.programs(), context.log());
+    DataPlane planes =
+        new DataPlanes(
+            context,
+            () ->
+                new NftDataPlane(
+                    context,
+                    nft,
+                    (serviceServer, reason) ->
+                        events.add(() -> onPassiveFailure(serviceServer, reason))));
     this.dataPlaneWorker =
-        new DataPlaneWorker(
-            new DataPlanes(
-                context,
-                () ->
-                    new NftDataPlane(
-                        context,
-                        nft,
-                        (serviceServer, reason) ->
-                            events.add(() -> onPassiveFailure(serviceServer, reason)))),
-            files);
+        new DataPlaneWorker(new ForwardingGuard(context, nft, Path.of("/"), planes), files);
     adopted.forEach(dataPlaneWorker::adoptActiveFile);
     this.fileWorker = new FileWorker(context);
     this.emailAlerts =

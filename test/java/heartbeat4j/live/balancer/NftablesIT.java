@@ -122,6 +122,24 @@ class NftablesIT {
     awaitStatus(alice, "load balancer: not operational");
   }
 
+  @Test
+  void onlyBalancedConnectionsAreForwardedUntilTheHostIsDeclaredARouter() {
+    String note = "this host is not a router";
+    shell(alice, "sysctl -qw net.ipv4.ip_forward=0; echo net.ipv4.ip_forward=0 >/etc/sysctl.conf");
+    shell(lab.client(), "ip route replace 192.0.2.7 via 198.51.100.5");
+    startWithNat(service(PORT, "real = 192.0.2.7 masq"));
+    awaitServers(lab.client(), VIRTUAL, PORT, "1");
+    assertEquals('-', queryServer(lab.client(), "192.0.2.7", PORT));
+    assertTrue(alice.command("ha", "check").text().contains(note));
+
+    shell(alice, "nft flush ruleset");
+    awaitServers(lab.client(), VIRTUAL, PORT, "1");
+    assertEquals('-', queryServer(lab.client(), "192.0.2.7", PORT), "after a firewall reload");
+
+    shell(alice, "echo net.ipv4.ip_forward=1 >/etc/sysctl.conf");
+    awaitServers(lab.client(), "192.0.2.7", PORT, "1");
+  }
+
   private void firewallIsNamed() {
     String chain = "nft 'add chain ip fw %1$s { type filter hook %1$s priority 0; %2$s }'";
     shell(alice, "nft add table ip fw");

@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -20,6 +21,10 @@ import java.util.function.Consumer;
  */
 public final class ForwardingSysctls {
   public static final Path PROC_SYS = Path.of("/proc/sys");
+
+  /** For IPv4 and IPv6. */
+  static final List<String> FORWARDING =
+      List.of("net/ipv4/ip_forward", "net/ipv6/conf/all/forwarding");
 
   private final Path file;
   private final Path sysctls;
@@ -49,7 +54,7 @@ public final class ForwardingSysctls {
 
   /** The sysctl that enables forwarding for a service's address family. */
   public static String forwardingSysctl(ServiceAddress service) {
-    return service.v6() ? "net/ipv6/conf/all/forwarding" : "net/ipv4/ip_forward";
+    return FORWARDING.get(service.v6() ? 1 : 0);
   }
 
   public void enforceAndLogFailures(Map<String, String> wanted) {
@@ -74,6 +79,34 @@ public final class ForwardingSysctls {
       }
     });
     return failures;
+  }
+
+  boolean isOff(String name) {
+    try {
+      return read(name).equals("0");
+    } catch (IOException _) {
+      return false;
+    }
+  }
+
+  /** The sysctls that this daemon or an earlier one has changed, and not restored. */
+  Set<String> changedNames() {
+    return readOriginals().keySet();
+  }
+
+  /** Leaves it to the other instance to restore a sysctl. */
+  void handOver(String name, ForwardingSysctls other) {
+    Map<String, String> originals = readOriginals();
+    if (originals.containsKey(name)) {
+      Map<String, String> received = other.readOriginals();
+      received.put(name, originals.remove(name));
+      try {
+        other.saveOriginals(received);
+        saveOriginals(originals);
+      } catch (IOException e) {
+        log.accept("cannot record the original value of sysctl %s: %s".formatted(name, e));
+      }
+    }
   }
 
   /** Files.readString starts with a one-byte read, after which a numeric sysctl reports EOF. */

@@ -94,7 +94,8 @@ final class FirewallRules {
     // "list tables" would make nft 1.0.6 fetch the elements of all sets.
     for (String line : readCommandOutput(TABLE.asMatchPredicate(), "nft", "list", "chains")) {
       Matcher table = TABLE.matcher(line);
-      if (table.matches() && !table.group(2).equals(NftTable.NAME)) {
+      if (table.matches()
+          && !Set.of(NftTable.NAME, ForwardingGuard.TABLE).contains(table.group(2))) {
         tables.add(table.group(1) + " " + table.group(2));
       }
     }

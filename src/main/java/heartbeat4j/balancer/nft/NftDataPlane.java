@@ -108,7 +108,7 @@ public final class NftDataPlane implements DataPlane {
       BiConsumer<NftTable.ServiceServer, String> passiveFailure) {
     this.context = context;
     this.netfilter = context.netfilter();
-    this.ruleset = new NftRuleset(nft, netfilter);
+    this.ruleset = new NftRuleset(nft, netfilter, NftTable.NAME);
     this.passiveFailure = passiveFailure;
     this.marksFile = context.sysctlFile().resolveSibling("director.marks");
     this.sysctls = new ForwardingSysctls(context.sysctlFile(), sysctlLog::add);

@@ -12,6 +12,7 @@ final class NftRuleset implements AutoCloseable {
 
   private final NftProcess nft;
   private final Netfilter netfilter;
+  private final String table;
   private Optional<Netfilter.Monitor> monitor = Optional.empty();
   private Optional<String> monitorError = Optional.empty();
   private Optional<String> alteredBy = Optional.empty();
@@ -19,7 +20,8 @@ final class NftRuleset implements AutoCloseable {
   private Moment nextSuspicion = Moment.LONG_AGO;
   private boolean foreignChange;
 
-  NftRuleset(NftProcess nft, Netfilter netfilter) {
+  NftRuleset(NftProcess nft, Netfilter netfilter, String table) {
+    this.table = table;
     this.nft = nft;
     this.netfilter = netfilter;
   }
@@ -36,7 +38,7 @@ final class NftRuleset implements AutoCloseable {
 
   private void startMonitor() {
     try {
-      monitor = Optional.of(netfilter.openTransactionMonitor(NftTable.NAME));
+      monitor = Optional.of(netfilter.openTransactionMonitor(table));
       monitorError = Optional.empty();
     } catch (IOException e) {
       monitorError = Optional.of(e.getMessage());

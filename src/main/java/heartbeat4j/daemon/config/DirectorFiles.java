@@ -3,9 +3,11 @@ package heartbeat4j.daemon.config;
 import heartbeat4j.balancer.config.DirectorExplanation;
 import heartbeat4j.balancer.config.DirectorFileParser;
 import heartbeat4j.balancer.config.ServiceCache;
+import heartbeat4j.balancer.dataplane.HostRouting;
 import heartbeat4j.balancer.model.DataPlaneKind;
 import heartbeat4j.balancer.model.DirectorFile;
 import heartbeat4j.balancer.nft.Firewall;
+import heartbeat4j.balancer.nft.ForwardingGuard;
 import heartbeat4j.config.ConfigFiles;
 import heartbeat4j.config.ConfigResult;
 import heartbeat4j.config.diagnostics.Problem;
@@ -14,6 +16,7 @@ import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.Configuration;
 import heartbeat4j.config.secrets.MessageMasker;
 import heartbeat4j.config.syntax.PlainText;
+import heartbeat4j.daemon.control.RuntimePaths;
 import heartbeat4j.linux.ByteText;
 import heartbeat4j.protocol.model.policy.Policy;
 import heartbeat4j.protocol.model.resource.Resource;
@@ -34,6 +37,9 @@ import java.util.stream.Stream;
 /** Finds and validates ldirectord.cf and the load balancer files that haresources names. */
 public final class DirectorFiles {
   static final String DEFAULT_NAME = "ldirectord.cf";
+
+  /** In the runtime directory; holds the original values of the sysctls that were changed. */
+  public static final String SYSCTL_FILE = "director.settings";
 
   /** Enough for thousands of real servers; a larger file is rejected. */
   public static final int BYTES_MAX = 4_000_000;
@@ -159,7 +165,7 @@ public final class DirectorFiles {
     List<Problem> findings = new ArrayList<>(read.problems());
     boolean valid = read instanceof DirectorFile.Read.Accepted;
     List<String> description = List.of();
-    List<Problem> firewall = List.of();
+    List<Problem> firewall = new ArrayList<>();
     if (read instanceof DirectorFile.Read.Accepted(DirectorFile directorFile, _)) {
       findings.addAll(builtIn ? directorFile.limits() : List.of());
       valid = !builtIn || directorFile.isSupported();
@@ -170,7 +176,12 @@ public final class DirectorFiles {
         findings.add(new Problem(name, 0, Severity.WARNING, text));
       }
       boolean nftables = builtIn && used && directorFile.dataPlane() == DataPlaneKind.NFTABLES;
-      firewall = nftables && live ? firewallProblems(name, directorFile) : firewall;
+      if (nftables && live) {
+        firewall.addAll(firewallProblems(name, directorFile));
+      }
+      if (builtIn && used && live) {
+        routingNote(name, directorFile).ifPresent(firewall::add);
+      }
       if (nftables && NFT.stream().noneMatch(Files::isExecutable)) {
         findings.add(
             new Problem(
@@ -203,6 +214,14 @@ public final class DirectorFiles {
             report.blocks().stream().map(it -> new Problem(name, 0, Severity.WARNING, it)),
             report.notes().stream().map(it -> new Problem(name, 0, Severity.NOTE, it)))
         .toList();
+  }
+
+  private static Optional<Problem> routingNote(String name, DirectorFile file) {
+    Path sysctlFile = RuntimePaths.of(System.getenv()).controlSocket().resolveSibling(SYSCTL_FILE);
+    HostRouting routing = new HostRouting(Path.of("/"), sysctlFile, _ -> {});
+    return Optional.of(routing.restriction(HostRouting.sysctlsNeededBy(List.of(file))))
+        .filter(it -> !it.sysctls().isEmpty())
+        .map(it -> new Problem(name, 0, Severity.NOTE, ForwardingGuard.describe(it)));
   }
 
   private static List<String> printableLines(List<String> lines) {

@@ -366,7 +366,7 @@ public final class DirectorManager implements AutoCloseable {
             context::now,
             new DirectorPrograms(commands.get(), () -> context.scriptEnvironment().forResources()),
             this::log,
-            runDirectory.resolve("director.settings"),
+            runDirectory.resolve(DirectorFiles.SYSCTL_FILE),
             stateDirectory.resolve("director.orders"),
             this::sendWeightOverrides,
             this::reloadIfModified,
