@@ -8,6 +8,8 @@ import heartbeat4j.live.lab.Fault;
 import heartbeat4j.live.lab.LabHost;
 import heartbeat4j.live.lab.LabTest;
 import heartbeat4j.live.lab.Pair;
+import java.net.DatagramSocket;
+import java.net.InetSocketAddress;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -39,6 +41,7 @@ class LeaseIT {
       stall(watch, Fault.STALL, cluster.primary, 1, cluster.primary);
       stall(watch, Fault.STALL, cluster.primary, 5, cluster.secondary);
     }
+    theLeaseIsLongerUntilNtpdHasBoundANewAddress(cluster.secondary);
   }
 
   @Test
@@ -60,6 +63,27 @@ class LeaseIT {
       cluster.awaitOwner("p", cluster.secondary);
       stall(watch, Fault.FREEZE, cluster.secondary, 5, cluster.primary);
     }
+  }
+
+  /** The two sockets stand in for ntpd. */
+  private void theLeaseIsLongerUntilNtpdHasBoundANewAddress(LabHost owner) {
+    String added = "203.0.113.5";
+    try (DatagramSocket _ = bindNtpPort(owner, "127.0.0.1")) {
+      owner.run("ip", "addr", "add", added + "/32", "dev", "eth0").mustSucceed();
+      cluster.lab.await("the lease is longer", () -> hasLifetime(owner, "([89]|1[0-2])"));
+      try (DatagramSocket _ = bindNtpPort(owner, added)) {
+        cluster.lab.await("the lease is short again", () -> hasLifetime(owner, "[1-3]"));
+      }
+    }
+  }
+
+  private static DatagramSocket bindNtpPort(LabHost host, String address) {
+    return host.inNetwork(() -> new DatagramSocket(new InetSocketAddress(address, 123)));
+  }
+
+  private static boolean hasLifetime(LabHost host, String seconds) {
+    String shown = host.run("ip", "-o", "addr", "show", "to", Cluster.FLOATING).text();
+    return shown.matches("(?s).*valid_lft " + seconds + "sec.*");
   }
 
   private void theAddressHasALifetimeAndStatusShowsIt() {

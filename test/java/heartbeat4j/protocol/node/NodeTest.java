@@ -152,6 +152,34 @@ class NodeTest {
     assertEquals(Set.of(5), Set.copyOf(advertisedLeases()));
   }
 
+  @Test
+  void automaticLeaseIsLongerOnlyWhileAScanIsPendingAndThePeerProbes() {
+    configureLease(new AddressLease.Auto());
+    step(new Event.AddressScanPending(true));
+    advance(seconds(1));
+    assertTrue(advertisedLeases().getLast() < 5);
+
+    receiveFromBob(status("active").withAddresses(new AddressReport(OptionalInt.of(5), true)));
+    advance(seconds(1));
+    assertEquals(12, advertisedLeases().getLast());
+    assertEquals(OptionalInt.of(12), alice.addressLeaseSeconds());
+
+    step(new Event.AddressScanPending(false));
+    advance(seconds(2));
+    assertEquals(5, advertisedLeases().getLast());
+  }
+
+  @Test
+  void pendingScanLeavesAFixedLeaseAlone() {
+    configureLease(new AddressLease.Fixed(4));
+    receiveFromBob(status("active").withAddresses(new AddressReport(OptionalInt.of(5), true)));
+
+    step(new Event.AddressScanPending(true));
+    advance(seconds(1));
+
+    assertEquals(4, advertisedLeases().getLast());
+  }
+
   private void configureLease(AddressLease lease) {
     step(new Event.PolicyChanged(Fixture.policy(Failback.ON, lease)));
   }

@@ -260,6 +260,11 @@ public final class Engine implements EventLoop.Driven {
     }
   }
 
+  /** See {@link Event.AddressScanPending}. */
+  public void setAddressScanPending(Moment now, boolean pending) {
+    step(now, new Event.AddressScanPending(pending));
+  }
+
   /** The interface of a heartbeat link has lost or regained its carrier. */
   public void onCarrierChanged(Moment now, LinkName link, boolean present) {
     step(now, new Event.CarrierChanged(link, present));

@@ -50,6 +50,7 @@ public final class KernelLeases {
   private final DaemonContext context;
   private final VipManager vipManager;
   private final LeaseRenewer renewer;
+  private final NtpdBinding ntpd;
   private final Set<InetAddress> expectedAdditions = new HashSet<>();
   private Moment lastHeartbeat = Moment.LONG_AGO;
   private volatile Optional<AddressActions.Lease> currentLease = Optional.empty();
@@ -57,6 +58,7 @@ public final class KernelLeases {
   public KernelLeases(DaemonContext context, VipManager vipManager) {
     this.context = context;
     this.vipManager = vipManager;
+    this.ntpd = new NtpdBinding(context);
     this.renewer =
         new LeaseRenewer(this::onRenewed, Netlink::open, context::makeCurrentThreadRealtime);
     renewer.start();
@@ -73,6 +75,7 @@ public final class KernelLeases {
                 .toList(),
             configuration.lease().effectiveSeconds(configuration.timing()));
     adoption.errors().forEach(error -> context.log(ERROR, error));
+    adoption.found().forEach(it -> ntpd.onAddressAdded(it.address()));
     List<AddressEvent> events = new ArrayList<>();
     for (Group group : leftoverGroups) {
       List<Vip> found =
@@ -198,6 +201,7 @@ public final class KernelLeases {
       InterfaceAddress address,
       String interfaceName,
       List<InterfaceState> interfaces) {
+    ntpd.onAddressAdded(address.address());
     if (expectedAdditions.remove(address.address())) {
       return;
     }

@@ -9,6 +9,7 @@ import heartbeat4j.protocol.model.message.ConfigDigest;
 import heartbeat4j.protocol.model.message.FencingState;
 import heartbeat4j.protocol.model.message.HealthPenalty;
 import heartbeat4j.protocol.model.message.HealthReport;
+import heartbeat4j.protocol.model.policy.AddressLease;
 import heartbeat4j.protocol.model.policy.Policy;
 import heartbeat4j.protocol.ownership.HeartbeatSource;
 import heartbeat4j.protocol.ownership.LocalCondition;
@@ -31,6 +32,9 @@ final class HeartbeatBuilder {
   private final ResourceExclusion exclusion;
   private final ResourceTable resources;
   private OptionalInt lease = OptionalInt.empty();
+
+  /** Set and cleared by the shell, while ntpd has not bound a new address. */
+  private boolean scanPending;
 
   HeartbeatBuilder(
       Membership membership,
@@ -89,7 +93,16 @@ final class HeartbeatBuilder {
   }
 
   private OptionalInt configuredLease(Policy policy) {
-    return policy.lease().effectiveSeconds(policy.timing(), membership.allPeersProbeAddresses());
+    boolean peersProbe = membership.allPeersProbeAddresses();
+    OptionalInt usual = policy.lease().effectiveSeconds(policy.timing(), peersProbe);
+    // A peer that does not probe may take an address after deadtime, whatever its lease is.
+    return scanPending && peersProbe && policy.lease() instanceof AddressLease.Auto
+        ? OptionalInt.of(Math.max(usual.orElseThrow(), AddressLease.SCAN_SECONDS))
+        : usual;
+  }
+
+  void setScanPending(boolean pending) {
+    scanPending = pending;
   }
 
   /** Records that a heartbeat was sent, which a lease renewal follows. */

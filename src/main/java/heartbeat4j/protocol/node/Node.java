@@ -345,6 +345,7 @@ public final class Node implements ClusterView {
       case Event.WatchdogReport report -> condition.selfFence().onWatchdogReport(now, report);
       case Event.ScriptEnds ends -> resources.onScriptsFinished(now, ends.all());
       case Event.AddressLost lost -> resources.onAddressLost(lost);
+      case Event.AddressScanPending(boolean pending) -> heartbeatBuilder.setScanPending(pending);
       case Event.StartUnblocked unblocked -> resources.onStartUnblocked(unblocked);
       case Event.FenceFinished(FenceId attempt, FenceResult result) ->
           ownership.fences().onAttemptEnded(now, attempt, result);

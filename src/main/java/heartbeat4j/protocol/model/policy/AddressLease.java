@@ -35,6 +35,9 @@ public sealed interface AddressLease {
   /** One hour; a longer lease would protect nothing. */
   int SECONDS_MAX = 3600;
 
+  /** The shortest automatic lease while ntpd waits for a pause; it is renewed every 4 s. */
+  int SCAN_SECONDS = 12;
+
   /** The default time allowed for a planned restart. */
   int RESTART_SECONDS = 30;
 

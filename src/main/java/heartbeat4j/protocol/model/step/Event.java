@@ -158,6 +158,9 @@ public sealed interface Event {
   record AddressLost(GroupName group, String address, String how, boolean expired)
       implements Event {}
 
+  /** Whether ntpd waits for a pause between lease renewals, in order to bind a new address. */
+  record AddressScanPending(boolean pending) implements Event {}
+
   /**
    * The cause of the group's last failed start is resolved; repeated until the group starts.
    *
