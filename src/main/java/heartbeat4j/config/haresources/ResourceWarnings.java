@@ -162,7 +162,7 @@ final class ResourceWarnings {
       if (ResourceIdentity.of(resource).kind() == ResourceIdentity.Kind.ADDRESS) {
         lastAddress = Optional.of(resource);
         laterExport = Optional.empty();
-      } else if (resource.text().matches("OCF::([^:]+::)?exportfs::[^:]+")) {
+      } else if (ResourceIdentity.isNfsExport(resource)) {
         laterExport = Optional.of(resource);
       }
     }

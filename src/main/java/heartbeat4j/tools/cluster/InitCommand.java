@@ -40,6 +40,7 @@ public final class InitCommand extends ClusterCommand {
       paramLabel = "RESOURCE",
       description =
           "A resource to start after the address, as in haresources; may be repeated."
+              + " The address follows an NFS export."
               + " A service is monitored, and must be stopped and"
               + " disabled on all nodes.")
   private List<String> resources = new ArrayList<>();

@@ -16,6 +16,7 @@ import heartbeat4j.tools.agent.NodeNetwork.Address;
 import heartbeat4j.tools.remote.NodeException;
 import java.net.Inet6Address;
 import java.net.InetAddress;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -76,6 +77,13 @@ record InitialFiles(
 
       # A service that fails is restarted, and moves if that does not help. To test the
       # application itself, add url=http://localhost/ or command="..." to its line.
+      """;
+
+  private static final String EXCLUSIVE =
+      """
+
+      # This storage must never be active twice. Unless you add fencing, it fails over from a
+      # silent node only after ha fence-confirm.
       """;
 
   /** A virtual IP as the operator gave it: ADDRESS[/PREFIX[/INTERFACE]]. */
@@ -153,12 +161,23 @@ record InitialFiles(
         hasStorage()
             ? "keepalive 1\ndeadtime 30\ninitdead 120"
             : "keepalive 375ms\ndeadtime 3\ninitdead 30",
-        labelSection(all) + (monitors.isEmpty() ? "" : MONITORS + monitors));
+        labelSection(all) + (monitors.isEmpty() ? "" : MONITORS + monitors) + exclusiveSection());
+  }
+
+  /** Leaves out a mount whose type is in another file, because that can be a network mount. */
+  private String exclusiveSection() {
+    String lines =
+        services().stream()
+            .filter(it -> it.matches("[!-~]+") && ResourceIdentity.needsFencing(Resource.parse(it)))
+            .filter(it -> !it.matches(".*\\.mount|OCF::(.*::)?Filesystem::.*"))
+            .map(it -> "exclusive " + monitorName(it) + " yes\n")
+            .collect(Collectors.joining());
+    return lines.isEmpty() || nodes.size() < 2 ? "" : EXCLUSIVE + lines;
   }
 
   /** Names the group after its last service, which the resources to its left support. */
   private String labelSection(List<NodeNetwork> all) {
-    GroupName name = new GroupName(addressResource(all));
+    GroupName name = new GroupName(inStartOrder(all).getFirst());
     LabelRules rules = new LabelRules(members().stream().map(NodeName::of).toList(), List.of());
     return resources.reversed().stream()
         .filter(it -> it.matches("[!-~]+") && ResourceIdentity.isService(Resource.parse(it)))
@@ -203,8 +222,19 @@ record InitialFiles(
 
   /** The line of haresources. */
   String group(List<NodeNetwork> all) {
-    return Stream.concat(Stream.of(nodes.getFirst(), addressResource(all)), resources.stream())
-        .collect(Collectors.joining(" "));
+    return nodes.getFirst() + " " + String.join(" ", inStartOrder(all));
+  }
+
+  /** The address comes first, unless NFS clients could then reach a server without its export. */
+  private List<String> inStartOrder(List<NodeNetwork> all) {
+    List<String> ordered = new ArrayList<>(resources);
+    int position = resources.size();
+    while (position > 0
+        && !ResourceIdentity.isNfsExport(Resource.parse(resources.get(position - 1)))) {
+      position--;
+    }
+    ordered.add(position, addressResource(all));
+    return ordered;
   }
 
   /** The virtual IP as haresources has it. */

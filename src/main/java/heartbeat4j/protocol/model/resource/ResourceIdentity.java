@@ -109,6 +109,10 @@ public record ResourceIdentity(Kind kind, String name) {
     return isMount ? isExclusiveMount(resource) : isExclusiveStorage(resource);
   }
 
+  public static boolean isNfsExport(Resource resource) {
+    return resource.text().matches("OCF::([^:]+::)?exportfs::[^:]+");
+  }
+
   private static boolean namesDevice(Resource resource) {
     return resource.script().equals("Filesystem")
         && !resource.arguments().isEmpty()
