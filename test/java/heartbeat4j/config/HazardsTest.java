@@ -113,11 +113,25 @@ class HazardsTest {
   @ParameterizedTest
   @CsvSource({
     "notify_master user=pager pidof httpd",
+    "respawn pager /bin/sleep 9",
+    "failfast pager /bin/sleep 9",
+    "apiauth ping uid=pager",
     "track_script web user=pager pidof sshd",
     "monitor httpd user=pager command=\"pidof httpd\""
   })
   void unknownUserKeepsNoDaemonFromStarting(String directive) {
     assertOnlyAChangeIsRefused(directive, "primary httpd", "there is no user \"pager\"");
+  }
+
+  @Test
+  void linesWithUnknownAccountsStayInForce() {
+    var configuration =
+        accept("respawn pager /bin/sleep 9\napiauth ping gid=pagers uid=joe", "primary httpd")
+            .configuration();
+
+    assertEquals("pager", configuration.respawnedPrograms().getFirst().user());
+    assertEquals(List.of("pagers"), configuration.apiauth().get("ping").groups());
+    assertEquals(List.of("joe"), configuration.apiauth().get("ping").users());
   }
 
   @Test

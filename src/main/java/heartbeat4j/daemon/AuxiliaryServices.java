@@ -177,6 +177,8 @@ final class AuxiliaryServices {
               "pid " + pid + (restarts == 0 ? "" : ", restarted " + restarts + "x"));
       case RespawnedPrograms.State.Waiting(String reason) ->
           StatusDocument.Helper.healthy(name, HelperStatus.STARTING, reason);
+      case RespawnedPrograms.State.NotRun(String reason) ->
+          StatusDocument.Helper.failed(Code.RESPAWN_FAILED, name, HelperStatus.RETRYING, reason);
       case RespawnedPrograms.State.Over(String reason) ->
           StatusDocument.Helper.healthy(name, HelperStatus.ENDED, reason);
       case RespawnedPrograms.State.GivenUp(String reason) ->

@@ -127,6 +127,20 @@ class RespawnedProgramsTest {
   }
 
   @Test
+  void unknownUserOfAFailfastProgramRebootsNothingAndDelaysNoOtherProgram() throws IOException {
+    createPrograms();
+
+    configure(new Line("no-such-account", "/bin/false", true), line("exec sleep 1000", false));
+
+    await("the other is listed", () -> programs.programStates().size() == 2);
+    await("it runs", () -> programs.programStates().getLast().state() instanceof State.Running);
+    await(
+        "the account is named",
+        () -> state() instanceof State.NotRun(String why) && why.contains("no-such-account"));
+    assertEquals(List.of(), List.copyOf(reboots));
+  }
+
+  @Test
   void exitCode100PreventsARestart() throws IOException {
     createPrograms();
     configure(line("exit 100", false));

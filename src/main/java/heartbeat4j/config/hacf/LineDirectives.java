@@ -6,12 +6,12 @@ import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.Configuration.ApiPermission;
 import heartbeat4j.config.model.Configuration.Client;
 import heartbeat4j.config.model.Directive;
+import heartbeat4j.config.model.Hazard;
 import heartbeat4j.config.model.HostFacts.FileKind;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Predicate;
 
 /** Parses the directives that take the whole line as their arguments. */
@@ -65,12 +65,16 @@ final class LineDirectives {
     if (user.isEmpty() || path.isEmpty()) {
       place.error(
           "%s needs a user and a command; write \"%s USER /full/path\"", directive, directive);
-    } else if (!isExistingUserName(user)) {
+    } else if (user.length() > USER_MAX || user.matches("[0-9]+")) {
+      // Heartbeat does not accept numeric IDs here.
       place.error("%s: there is no user %s on this host", directive, ConfigText.quoted(user));
     } else if (!path.startsWith("/")) {
       place.error("%s: command %s is not a full path", directive, ConfigText.quoted(path));
     } else {
       Client client = new Client(user, command, directive == Directive.FAILFAST);
+      if (!draft.hostFacts.userExists(user)) {
+        reportUnknownAccount(place, directive, "user", user);
+      }
       // ipfail is built in, so its path need not exist.
       if (client.isIpfail() || validateProgram(place, directive, path)) {
         if (user.equals("root") && !client.isIpfail()) {
@@ -81,9 +85,11 @@ final class LineDirectives {
     }
   }
 
-  /** Accepts only names: Heartbeat does not accept numeric IDs here. */
-  private boolean isExistingUserName(String user) {
-    return user.length() <= USER_MAX && !user.matches("[0-9]+") && draft.hostFacts.userExists(user);
+  /** The account may come from a directory server that is down while this host boots. */
+  private void reportUnknownAccount(Place place, Directive directive, String kind, String name) {
+    String text = "%s: there is no %s %s on this host";
+    draft.hazards.add(
+        Hazard.report(place, text.formatted(directive, kind, ConfigText.quoted(name)), _ -> false));
   }
 
   private boolean validateProgram(Place place, Directive directive, String path) {
@@ -131,15 +137,14 @@ final class LineDirectives {
     }
     Predicate<String> exists =
         kind.equals("uid") ? draft.hostFacts::userExists : draft.hostFacts::groupExists;
-    Optional<String> unknown =
-        names.stream().filter(n -> !n.matches("[0-9]+") && !exists.test(n)).findFirst();
-    unknown.ifPresent(name ->
-        place.error(
-            "apiauth: there is no %s %s on this host",
-            kind.equals("uid") ? "user" : "group", ConfigText.quoted(name)));
+    String account = kind.equals("uid") ? "user" : "group";
+    names.stream()
+        .filter(n -> !n.matches("[0-9]+") && !exists.test(n))
+        .findFirst()
+        .ifPresent(name -> reportUnknownAccount(place, Directive.APIAUTH, account, name));
     if (names.isEmpty()) {
       place.warn("apiauth: %s= without a name allows nobody", kind);
     }
-    return unknown.isEmpty();
+    return true;
   }
 }

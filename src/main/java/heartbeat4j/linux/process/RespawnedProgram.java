@@ -23,25 +23,29 @@ import java.util.regex.Pattern;
  *    +--end()--------> TERM, grace, KILL         --failfast--> the host reboots
  * </pre>
  *
- * <p>A start that the host refuses is retried, and does not count as an exit.
+ * <p>A start that the host refuses, or whose user is unknown, is retried and is not an exit.
  */
 final class RespawnedProgram {
   private static final Duration START_MAX = Duration.ofSeconds(5);
   private static final Duration SETUP_POLL_INTERVAL = Duration.ofMillis(10);
   private static final Duration STOP_POLL_INTERVAL = Duration.ofMillis(200);
 
+  /** An account can be unknown for hours, and each attempt may query a directory server. */
+  private static final Duration LATER_RETRY_INTERVAL = Duration.ofSeconds(5);
+
   // $1 is the record, $2 the user, $3 the command, $4 the daemon's runtime directory.
   private static final String PROLOGUE =
       "r=$1 u=$2 c=$3 d=$4; set -- \"$c\"; "
           + RunRecord.SHELL
-          + "exec </dev/null >/dev/null 2>&1; set --; ";
+          + "exec </dev/null >/dev/null; set --; ";
 
   private static final Pattern DOPD = Pattern.compile("/dopd(\\s|$)");
 
   // dopd cannot create the directory of its socket, and systemd resets the owner of one that
   // tmpfiles.d has made. "-h": the parent may belong to hacluster, so no link is followed.
   private static final String DOPD_PROLOGUE =
-      "export HA_RUN_DIR=\"$d\"; mkdir -m 750 \"$d/dopd\"; chown -h \"$u:\" \"$d/dopd\"; ";
+      "export HA_RUN_DIR=\"$d\";"
+          + " { mkdir -m 750 \"$d/dopd\"; chown -h \"$u:\" \"$d/dopd\"; } 2>/dev/null; ";
 
   private final RespawnedPrograms.Line line;
   private final RespawnedPrograms.Context context;
@@ -135,7 +139,7 @@ final class RespawnedProgram {
     Process shell = ProcessLauncher.startShell(context.workingDirectory());
     ProcessLauncher.execute(
         shell,
-        prologue + UserCommand.shellCode(line.user()),
+        prologue + UserCommand.shellCodeWithSwitchInSetup(line.user()),
         List.of(ByteText.of(record), line.user(), line.command(), runDirectory),
         environment);
     return shell;
@@ -154,13 +158,14 @@ final class RespawnedProgram {
     if (context.isShuttingDown()) {
       return markFinished("it could not be started");
     }
-    var waiting = new RespawnedPrograms.State.Waiting("it was not run: " + reason);
-    if (!state.getAndSet(waiting).equals(waiting)) {
+    var notRun = new RespawnedPrograms.State.NotRun("it was not run: " + reason);
+    boolean repeated = state.getAndSet(notRun).equals(notRun);
+    if (!repeated) {
       context.log(
           Notice.Level.WARN,
           "Program \"%s\" was not run (%s); retrying".formatted(line.markedCommand(), reason));
     }
-    return pauseUnlessStopped(ScriptRunner.RETRY_INTERVAL);
+    return pauseUnlessStopped(repeated ? LATER_RETRY_INTERVAL : ScriptRunner.RETRY_INTERVAL);
   }
 
   private boolean isStopRequested() {

@@ -53,6 +53,9 @@ public final class RespawnedPrograms implements AutoCloseable {
     /** The program is about to be started. */
     record Waiting(String reason) implements State {}
 
+    /** The host has refused the start, or does not know the user; the start is retried. */
+    record NotRun(String reason) implements State {}
+
     /** The program has finished normally or was stopped. */
     record Over(String reason) implements State {}
 
