@@ -52,6 +52,8 @@ import org.junit.jupiter.api.Timeout;
 class IpvsIT {
   private static final Map<String, Long> EVEN = Map.of("w1", 4L, "w2", 4L);
 
+  private static final String ONLY_THE_GUARD = "table inet heartbeat4j_forward";
+
   /** Another program's service, with a real server and port that the file uses too. */
   private static final String FOREIGN =
       """
@@ -96,10 +98,10 @@ class IpvsIT {
 
   @Test
   @Order(1)
-  void autoLoadsIpvsAndForwardsByNatWithoutNftables() throws IOException {
+  void autoLoadsIpvsAndForwardsByNatWithoutTheNftablesDataPlane() throws IOException {
     awaitServers(2);
     assertEquals(EVEN, countByServer(NAT, 7000, 8));
-    assertEquals("", run(ALICE, "nft list tables"));
+    assertEquals(ONLY_THE_GUARD, run(ALICE, "nft list tables").strip());
 
     setHealthy("w1", false);
     awaitServers(1);
@@ -292,7 +294,7 @@ class IpvsIT {
 
       write(file("ipvs", nat(7000)));
       awaitLines(ALICE, natServer(7000, 7, 1), natServer(7000, 8, 1));
-      assertEquals("", run(ALICE, "nft list tables"));
+      assertEquals(ONLY_THE_GUARD, run(ALICE, "nft list tables").strip());
       assertEquals(EVEN, countByServer(NAT, 7000, 8));
       assertEquals(List.of("w1", "w1"), foreign.servers());
     } finally {
@@ -383,7 +385,7 @@ class IpvsIT {
   void stopRemovesServicesAndSyncDaemonsAndRestoresSysctls() {
     run(BOB, "systemctl stop heartbeat");
 
-    assertEquals("", run(BOB, "ipvsadm -Sn; ipvsadm -L --daemon"));
+    assertEquals("", run(BOB, "ipvsadm -Sn; ipvsadm -L --daemon; nft list tables"));
     String sysctls = "cd /proc/sys/net/ipv4; echo $(cat ip_forward vs/expire_* vs/sync_threshold)";
     assertEquals("0 0 0 3 50", run(BOB, sysctls));
   }
