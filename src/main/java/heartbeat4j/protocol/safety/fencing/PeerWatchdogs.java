@@ -97,7 +97,7 @@ final class PeerWatchdogs {
               && (selfFenceState(member) != SelfFenceState.OFF
                   || (policy.requiresMajority() && hasLongerVoteTimeout(now, voteTimeout, member)));
       Duration wait =
-          promised && acknowledgingPeers.contains(member.name())
+          acknowledgingPeers.contains(member.name())
               ? Duration.ZERO
               : unlessElapsed(now, inheritedWait.forPeer(member.name()));
       if (promised) {
