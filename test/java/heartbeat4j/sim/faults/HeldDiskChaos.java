@@ -7,6 +7,7 @@ import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.step.OwnershipReason;
 import heartbeat4j.protocol.model.step.StateChange;
 import heartbeat4j.sim.world.Machine;
+import heartbeat4j.sim.world.ResourceSlot;
 import heartbeat4j.sim.world.Time;
 import heartbeat4j.sim.world.World;
 import java.util.Collections;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 
 /**
  * Lets containers hold the disks of groups, amid the other faults and commands. No planned move may
@@ -72,9 +74,16 @@ public final class HeldDiskChaos {
     return machine.groups().stream()
         .filter(it -> groups.contains(it.name()))
         .anyMatch(it ->
-            machine.scripts().hasFailedLastStart(it.name())
+            hasFailedLastStart(machine, it)
                 || machine.scripts().hasCrashedSince(it.name(), 0)
                 || machine.scripts().failsApplicationCheck(it));
+  }
+
+  /** By the machine's own line, which may differ from that of the newest haresources. */
+  private static boolean hasFailedLastStart(Machine machine, Group line) {
+    return machine.scripts().hasFailedLastStart(line.name())
+        || IntStream.range(0, line.resources().size())
+            .anyMatch(it -> machine.scripts().hasFailedLastStart(new ResourceSlot(line, it)));
   }
 
   public void heal() {
