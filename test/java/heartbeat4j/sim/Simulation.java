@@ -704,10 +704,12 @@ public final class Simulation {
         world.clusterSetup().hasHeartbeat3()
             && present.stream().anyMatch(Simulation::hasDampedMove);
     long failedStarts = failedStarts(present);
+    boolean delayed = mayAwaitPreemptDelay(present);
     world.scheduler().runUntil(world.now() + timing.deadtime().toNanos() * 2);
-    if (failedStarts(present) < failedStarts
+    if ((delayed || failedStarts(present) < failedStarts)
         && world.verifier().unmetCondition(present).isPresent()) {
-      // A failed start has just been forgotten, so a failback is due: check again after it.
+      // The delay has just ended or a failed start has just been forgotten, so a failback is due:
+      // check again after it.
       awaitLiveness(present);
       return;
     }
@@ -747,6 +749,18 @@ public final class Simulation {
         .filter(it -> runsForeignGroup(it, present) && hasDampedMove(it))
         .findFirst()
         .map(it -> it.name() + " still delays a failback");
+  }
+
+  /** Whether a group may return to a node that has not yet been healthy for preempt_delay. */
+  private boolean mayAwaitPreemptDelay(List<Machine> present) {
+    long healthySince =
+        present.stream()
+            .mapToLong(Machine::generationStartedAt)
+            .reduce(world.checks().risenAt(), Math::max);
+    return world.failback() != Failback.OFF
+        && world.checks().rules().preemptDelay().isPositive()
+        && world.now() < healthySince + world.checks().reactionNanosMax()
+        && present.stream().anyMatch(it -> runsForeignGroup(it, present));
   }
 
   /** Whether the machine runs a group that prefers another of the present ones. */
