@@ -212,7 +212,7 @@ final class DocumentedWaits {
       boolean canMove =
           online.stream()
               .anyMatch(it -> it != owner && isHealthyFor(ties, it) && isUpToDateFor(group, it));
-      addIf(waits, SERVICE_CRASH, awaitsMonitor(group, owner, canMove));
+      addIf(waits, SERVICE_CRASH, awaitsMonitor(group, owner, canMove, up.size() == 1));
     }
   }
 
@@ -373,9 +373,10 @@ final class DocumentedWaits {
 
   /**
    * A crashed service is restarted after {@code fall} failed checks; later if it keeps crashing and
-   * its group cannot move. The checks can fail only once its status script works and is truthful.
+   * its group cannot move. The checks can fail only once its status script works and is truthful,
+   * and on a node without peers only once its interface is healthy.
    */
-  private boolean awaitsMonitor(Group group, Machine machine, boolean canMove) {
+  private boolean awaitsMonitor(Group group, Machine machine, boolean canMove, boolean alone) {
     for (Monitor monitor : world.checks().rules().monitors()) {
       boolean exhausted = machine.scripts().crashCount(group.name()) > monitor.restarts();
       long wait =
@@ -383,7 +384,8 @@ final class DocumentedWaits {
       long since = world.now() - wait;
       boolean undetectable =
           world.hadUnreliableStatusSince(group.name(), since)
-              || machine.scripts().hasFailedStatusSince(group.name(), since);
+              || machine.scripts().hasFailedStatusSince(group.name(), since)
+              || (alone && world.checks().wasInterfaceRecoveringSince(machine, group, since));
       long crashedSince = undetectable ? 0 : since;
       if (monitor.group().equals(group.name())
           && machine.scripts().hasCrashedSince(group.name(), crashedSince)) {

@@ -77,11 +77,15 @@ public final class SimulatedChecks {
 
   /** Whether the interface of the group's addresses is up again, but not yet for long enough. */
   public boolean isInterfaceRecovering(Machine machine, Group group) {
+    return wasInterfaceRecoveringSince(machine, group, world.now());
+  }
+
+  public boolean wasInterfaceRecoveringSince(Machine machine, Group group, long time) {
     return interfaces.stream()
         .filter(check -> check.appliesTo(group.name()))
         .anyMatch(check -> {
           Long recovered = recoveredAt.get(new CheckKey(machine.index(), check.name()));
-          return recovered != null && world.now() <= recovered + interval * check.rise();
+          return recovered != null && time <= recovered + interval * check.rise();
         });
   }
 
