@@ -66,6 +66,9 @@ final class ModelClaims {
    */
   private final Map<GroupName, Set<GroupName>> regrouped = new LinkedHashMap<>();
 
+  /** The regrouped lines that a status call has found running since the last heartbeat. */
+  private final Set<GroupName> foundUnreported = new LinkedHashSet<>();
+
   /** Whether this generation has reloaded haresources. */
   private boolean reloaded;
 
@@ -86,6 +89,15 @@ final class ModelClaims {
       sentAt.add(Moment.LONG_AGO);
     }
     sentAt.add(view.now());
+  }
+
+  /** An isolated node may remove an address that it has found before a heartbeat reports it. */
+  void recordFoundLines() {
+    if (!regrouped.isEmpty()) {
+      view.policy().groups().stream()
+          .filter(it -> regrouped.containsKey(it.name()) && host.wasFoundRunning(it))
+          .forEach(it -> foundUnreported.add(it.name()));
+    }
   }
 
   /** Call before the view has the new lines. */
@@ -252,6 +264,7 @@ final class ModelClaims {
   /** By the last heartbeat or the host, never by the reason that the daemon gives. */
   private boolean holdsPartOf(Group line) {
     return presentAndFormerNames(line).stream().anyMatch(it -> stance(it).mayBeRunning())
+        || foundUnreported.contains(line.name())
         || host.wasFoundRunning(line)
         || host.active().stream().anyMatch(it -> contains(line, it.resource()));
   }
@@ -342,6 +355,7 @@ final class ModelClaims {
   void checkHeartbeat(long sequence, List<Entry> reported, boolean settled, Body.Status status) {
     Map<GroupName, Entry> before = entries;
     entries = new LinkedHashMap<>();
+    foundUnreported.clear();
     reported.forEach(it -> entries.put(it.group(), it));
     for (Entry was : before.values()) {
       if (was.stance().mayBeRunning() && !stance(was.group()).mayBeRunning()) {

@@ -107,6 +107,7 @@ final class ModelNode {
   void checkStep(Moment now, Event input, List<StateChange> changes, List<Action> actions) {
     view.setNow(now);
     apply(input, actions);
+    claims.recordFoundLines();
     for (Action action : actions) {
       if (action instanceof Action.StoreMembers it) {
         claims.onMembersStored(it.state());
