@@ -39,13 +39,17 @@ public final class OneWayFailure {
         world,
         "under a one-way cut",
         group ->
-            world
-                .verifier()
-                .excuse(Exemption.UNFENCED_STORAGE, movesWithUnfencedStorage(world, group)));
+            world.verifier().excuse(Exemption.UNFENCED_STORAGE, mayAwaitStorage(world, group)));
   }
 
-  private static boolean movesWithUnfencedStorage(World world, Group group) {
+  /** Only a cut between two nodes that may run the group can hold back its storage. */
+  private static boolean mayAwaitStorage(World world, Group group) {
+    List<Integer> owners = world.eligibleOwners(group).stream().map(Machine::index).toList();
     return !Row.SAFE.contains(Row.of(world))
+        && owners.stream()
+            .anyMatch(from ->
+                owners.stream()
+                    .anyMatch(to -> !to.equals(from) && !world.network().reaches(from, to)))
         && TiedLines.movingTogether(world, group).stream()
             .flatMap(it -> it.resources().stream())
             .anyMatch(ResourceSlot::isExclusiveStorage);
