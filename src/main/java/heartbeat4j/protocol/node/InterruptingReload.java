@@ -37,8 +37,8 @@ public record InterruptingReload(
             changed
                 .findUnfencedStorageAddedTo(loaded)
                 .map(storage ->
-                    ("%s is silent, so %s could not start without fencing;"
-                            + " start or remove that node first")
+                    ("%1$s is silent, so %2$s could not start without fencing; start that node,"
+                            + " or power it off and run \"ha fence-confirm %1$s\"")
                         .formatted(peer, storage)));
   }
 

@@ -713,6 +713,7 @@ public final class Node implements ClusterView {
   /** Continues the waits, role notifications and checks of this process's previous generation. */
   public void continueFrom(Node previous) {
     awaitedPeers.continueFrom(previous.awaitedPeers);
+    ownership.fences().continueFrom(previous.ownership.fences());
     resources.continueFrom(previous.resources);
     assessment.continueFrom(previous.assessment);
     clusterClear.continueFrom(previous.clusterClear);

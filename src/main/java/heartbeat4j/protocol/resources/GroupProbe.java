@@ -193,11 +193,12 @@ final class GroupProbe {
 
   /** The leftmost resource that is known not to work. */
   private Optional<Resource> firstStoppedOrFailed() {
-    return results.entrySet().stream()
-        .filter(
-            it -> it.getValue() == ResourceStatus.STOPPED || it.getValue() == ResourceStatus.FAILED)
-        .map(Map.Entry::getKey)
-        .findFirst();
+    return results.keySet().stream().filter(this::hasFoundDown).findFirst();
+  }
+
+  boolean hasFoundDown(Resource resource) {
+    ResourceStatus status = results.get(resource);
+    return status == ResourceStatus.STOPPED || status == ResourceStatus.FAILED;
   }
 
   /** The cluster did not start the group here, but an operator may have. */

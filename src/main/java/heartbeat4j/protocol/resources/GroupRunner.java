@@ -72,6 +72,9 @@ public final class GroupRunner {
   /** The resources that have run together here without the group being given up since. */
   private List<Resource> resourcesRun = List.of();
 
+  /** Set by the probe after maintenance; cleared when the whole group runs again. */
+  private List<Resource> foundDown = List.of();
+
   /** This node owns the group, so the stops of a reload proceed even while starts must wait. */
   private boolean mayStopSurplus;
 
@@ -342,8 +345,14 @@ public final class GroupRunner {
         .anyMatch(it -> !hasRunSinceAcquired(it) && rule.test(it));
   }
 
-  boolean hasRunSinceAcquired(Resource resource) {
+  private boolean hasRunSinceAcquired(Resource resource) {
     return resourcesRun.stream().anyMatch(resource::isSameAs);
+  }
+
+  /** Whether this daemon or the previous one has started it, and no operator has stopped it. */
+  boolean keeps(Resource resource) {
+    boolean inherited = isLeftRunning() && mayBeRunning() && GroupLine.contains(group(), resource);
+    return (inherited || hasRunSinceAcquired(resource)) && !foundDown.contains(resource);
   }
 
   boolean wasScriptAborted() {
@@ -407,6 +416,7 @@ public final class GroupRunner {
       resourcesRun = List.of();
     } else if (runState.is(GroupState.RUNNING) && runState.areAllResourcesStarted()) {
       resourcesRun = line.startedResources(resourcesRun);
+      foundDown = List.of();
     }
     if (!isWanted() || runState.is(GroupState.FAILED)) {
       reclaims.cancel();
@@ -605,7 +615,10 @@ public final class GroupRunner {
     switch (finishedWork) {
       case PROBE -> onInitialProbe();
       case RECHECK -> rechecks.onRecheckFinished(now, runState);
-      case SURVEY -> probe.onStatusChecked(now);
+      case SURVEY -> {
+        probe.onStatusChecked(now);
+        foundDown = group().resources().stream().filter(probe::hasFoundDown).toList();
+      }
       case RESTORE -> onAddressRestored();
       case RECLAIM -> reclaims.onStartFinished(now, scripts.singleResult().getValue());
       case CHECK -> starts.onStatusChecked();

@@ -723,12 +723,11 @@ public final class ResourceTable implements LocalResources {
         .isPresent();
   }
 
-  /** Whether such a resource of its line has not run here since the group was acquired. */
-  public boolean hasUnstarted(GroupName name, Predicate<Resource> kind) {
+  /** Whether this daemon or the previous one has started each such resource of its line. */
+  public boolean runsAll(GroupName name, Predicate<Resource> kind) {
     return regrouping.configuredResources(name).stream()
         .filter(kind)
-        .anyMatch(
-            it -> findRunner(name).filter(runner -> runner.hasRunSinceAcquired(it)).isEmpty());
+        .allMatch(it -> findRunner(name).filter(runner -> runner.keeps(it)).isPresent());
   }
 
   /** A running resource that a reload of these lines would stop, and restart or replace. */
@@ -762,7 +761,7 @@ public final class ResourceTable implements LocalResources {
    * Whether the group runs and was started here, by this daemon or the previous one. A probe alone
    * finds only the first resource, which may run for another line.
    */
-  public boolean runsWholeLine(GroupName name) {
+  boolean runsWholeLine(GroupName name) {
     return isRunning(name)
         && findRunner(name).filter(it -> !it.isPartlyStarted() || it.isLeftRunning()).isPresent();
   }

@@ -91,6 +91,10 @@ public record Policy(
     return fenceDevice().isEmpty() && !quorum.selfFence();
   }
 
+  public boolean hasUnfencedStorage() {
+    return lacksFencing() && groups.stream().anyMatch(fencing.exclusivity()::includesAnyOf);
+  }
+
   /** Exclusive storage that the former policy lacks, and that a silent peer would hold back. */
   public Optional<Resource> findUnfencedStorageAddedTo(Policy former) {
     List<Resource> known = former.groups.stream().flatMap(it -> it.resources().stream()).toList();

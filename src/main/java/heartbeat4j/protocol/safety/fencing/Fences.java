@@ -106,6 +106,13 @@ public final class Fences {
     }
   }
 
+  /** Keeps what this process's previous generation knew about the peers that are off. */
+  public void continueFrom(Fences previous) {
+    for (PeerOwnershipState member : electorate.peers()) {
+      previous.electorate.findPeer(member.name()).ifPresent(member::continueFrom);
+    }
+  }
+
   public void onPolicyChanged() {
     if (policy.get().fenceDevice().isEmpty()) {
       // Removing the device means that the operator wants to continue without fencing.

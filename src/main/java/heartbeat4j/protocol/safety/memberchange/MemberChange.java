@@ -158,11 +158,13 @@ public final class MemberChange {
 
   /**
    * M5: stops waiting for silent nodes that have timed out. This applies only without any fencing,
-   * where a timeout is all that the cluster guarantees.
+   * where a timeout is all that the cluster guarantees, and without exclusive storage.
    */
   private void markTimedOutNodesSilent() {
     for (NodeName node : unaccountedNodes()) {
-      if (ledger.isSilenceProofOfStop(node) && view.hasTimedOut(now, node)) {
+      if (ledger.isSilenceProofOfStop(node)
+          && view.hasTimedOut(now, node)
+          && !policy.get().hasUnfencedStorage()) {
         PeerRecord known = ledger.peerRecord(node);
         boolean orphaned = ledger.isRemoved(node) && known.activity() == Activity.FOREIGN;
         ledger.putPeerRecord(

@@ -246,6 +246,13 @@ public final class ConfigConsistency {
         .toList();
   }
 
+  /** Whether the peer's last heartbeat lists one of them as running, in whichever line. */
+  public boolean listsAsRunning(Peer peer, List<Resource> resources) {
+    PeerFiles last = lastHeartbeatOf(peer);
+    return last.files().held().isPresent()
+        && resources.stream().flatMap(it -> checksumsOf(it).stream()).anyMatch(last::mayRun);
+  }
+
   /** A resource that is only being probed or stopped is not wanted. */
   private boolean runsAndWants(Held held, Resource resource) {
     return checksumsOf(resource).stream()

@@ -232,7 +232,7 @@ public final class Candidacy {
     placement.beginEvaluation(now, mayRunOnPeer);
     contested = isAlsoReportedByPeer(now);
     endHandoverIfObsolete(now, mayRunOnPeer);
-    storage.update(now, hasOwnVote);
+    storage.update(now, hasOwnVote, contested);
     boolean hasVotes = stance().holdsVotes() && !now.hasReached(enoughVotesUntil(hasOwnVote));
     switch (stance()) {
       case IDLE -> evaluateIdle(now, mayRunOnPeer, mustRelease);
@@ -569,7 +569,7 @@ public final class Candidacy {
       return;
     }
     listener.onReleasing(to, reason, detail);
-    claim.setHandover(storage.mayNameSuccessor() ? to : Optional.empty());
+    claim.setHandover(to.filter(it -> storage.mayNameSuccessor(it.to())));
     to.ifPresent(_ -> storage.onSuccessorNamed());
     handoverUntil = Moment.NEVER;
     applyTransition(

@@ -37,7 +37,18 @@ public record Eligibility(Electorate electorate, AdminRules admin, WatchdogGuard
     }
     return electorate.stanceOf(now, node, claim) == Stance.UNFIT
         ? Optional.of("recently failed to start it")
-        : exclusionReason(now, node, claim);
+        : exclusionReason(now, node, claim).or(() -> storageObstacle(node, claim));
+  }
+
+  /** A planned move must not stop storage that its target could not start. */
+  private Optional<String> storageObstacle(NodeName node, ClaimState claim) {
+    return Optional.of(node)
+        .filter(it -> claim.stance() == Stance.OWNING && !it.equals(electorate.self()))
+        .flatMap(it -> StorageGuarantee.findUnawarePeer(electorate, claim, it))
+        .map(
+            ("could not start the storage until %1$s receives its heartbeats;"
+                    + " if %1$s is off, run \"ha fence-confirm %1$s\"")
+                ::formatted);
   }
 
   /** Why the peer would not take a group, as a phrase that follows its name, such as "is dead". */

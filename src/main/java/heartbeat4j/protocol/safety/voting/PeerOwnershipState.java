@@ -27,7 +27,9 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * Decides what a peer may be running, and when it is gone. It passes each event to the peer's
@@ -56,6 +58,7 @@ public final class PeerOwnershipState implements OnlyPeer {
       boolean abstains,
       boolean heartbeat3,
       Duration voteTimeout,
+      Map<NodeName, Generation> echoed,
       HealthReport healthReport) {}
 
   private final CurrentPolicy policy;
@@ -70,6 +73,12 @@ public final class PeerOwnershipState implements OnlyPeer {
   private Generation storedOrRelayedGeneration = Generation.UNKNOWN;
   private Optional<Echo> storedRequest = Optional.empty();
   private Duration voteTimeout;
+
+  /** The last generation of each third node that the peer has echoed; replaced when it changes. */
+  private Map<NodeName, Generation> echoed = new TreeMap<>();
+
+  /** Set by a rejoin: the peer had shut down or was confirmed off before. */
+  private boolean offBeforeRejoin;
 
   /** Set by the first report of any generation of the peer, and never cleared. */
   private boolean hasEverReported;
@@ -302,6 +311,7 @@ public final class PeerOwnershipState implements OnlyPeer {
     heartbeat3 = false;
     hasEverReported = true;
     voteTimeout = incoming.voteTimeout();
+    incoming.echoes().forEach(this::recordEcho);
     boolean acknowledgesUs = acknowledgement.asPeer().isPresent();
     boolean verified = recordAndVerifyReport(peer.lastHeartbeatAt(), peer.generation(), sequence);
     state = state.afterReport(acknowledgesUs, verified);
@@ -316,6 +326,17 @@ public final class PeerOwnershipState implements OnlyPeer {
         acknowledgesUs
             && peer.lastHeartbeatAt().hasReached(votes.acknowledgedAt().plus(peer.deadtime())));
     return changedGroups;
+  }
+
+  private void recordEcho(Echo echo) {
+    if (!echo.node().equals(policy.get().self()) && !hasEchoed(echo.node(), echo.generation())) {
+      echoed = new TreeMap<>(echoed);
+      echoed.put(echo.node(), echo.generation());
+    }
+  }
+
+  boolean hasEchoed(NodeName node, Generation generation) {
+    return generation.equals(echoed.get(node));
   }
 
   /** Applies a translated report; the entries of a dead peer remain. */
@@ -448,6 +469,17 @@ public final class PeerOwnershipState implements OnlyPeer {
     }
   }
 
+  /** Takes over from the state of the same peer in this process's previous generation. */
+  public void continueFrom(PeerOwnershipState previous) {
+    offBeforeRejoin =
+        previous.state.hasEnded() || (previous.offBeforeRejoin && !previous.peer.hasBeenSeen());
+  }
+
+  /** Such a peer may have booted, but cannot have started exclusive storage without this node. */
+  boolean isOffSinceBeforeRejoin() {
+    return offBeforeRejoin && peer.isDead() && !peer.hasBeenSeen();
+  }
+
   /** Restores the peer's generation as a previous daemon on this host stored it. */
   public void restoreGeneration(Generation stored) {
     storedOrRelayedGeneration = stored;
@@ -523,6 +555,7 @@ public final class PeerOwnershipState implements OnlyPeer {
         abstains,
         heartbeat3,
         voteTimeout,
+        echoed,
         peer.healthReport());
   }
 

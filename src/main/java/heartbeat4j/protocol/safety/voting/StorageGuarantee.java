@@ -1,11 +1,12 @@
 package heartbeat4j.protocol.safety.voting;
 
+import heartbeat4j.protocol.model.Generation;
 import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.message.OwnershipReport.Stance;
 import heartbeat4j.protocol.model.policy.Policy;
-import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.resources.ResourceTable;
 import heartbeat4j.protocol.safety.resourcechange.ConfigConsistency;
 import java.util.List;
@@ -20,19 +21,21 @@ import java.util.function.Predicate;
  * <p>One node at a time has the right to start the storage. It gains that right when the former
  * owner hands the bundle over, or when every node that may run the bundle votes for it or is known
  * to be off. It keeps the right until it votes for another node or names a successor, so an owner
- * can restart its groups while its standby is down.
+ * can restart its groups while its standby is down. The right also ends when the storage may have
+ * become active elsewhere without a vote: by hand, or in another line.
  */
 final class StorageGuarantee {
   private final ClaimState claim;
   private final Electorate electorate;
   private final ConfigConsistency consistency;
+  private final AdminRules admin;
   private final ResourceTable resources;
 
   /** Whether a peer has voted for this node since this node's present request. */
   private final Predicate<PeerOwnershipState> hasVoted;
 
   /** Saves a search of all resources in each step. */
-  private record Examined(Policy policy, Bundle bundle, boolean applies) {}
+  private record Examined(Policy policy, Bundle bundle, List<Resource> storage) {}
 
   private Optional<Examined> examined = Optional.empty();
   private boolean hasRight;
@@ -55,44 +58,82 @@ final class StorageGuarantee {
     this.claim = claim;
     this.electorate = voting.electorate();
     this.consistency = voting.consistency();
+    this.admin = voting.adminRules();
     this.resources = resources;
     this.hasVoted = hasVoted;
   }
 
   /** Whether a takeover from that peer would need an operator, were it silent. */
   static boolean isAtStakeWith(Policy policy, PeerOwnershipState member) {
-    return policy.lacksFencing()
-        && !policy.quorum().isWitness(member.name())
-        && policy.groups().stream().anyMatch(policy.fencing().exclusivity()::includesAnyOf);
+    return !policy.quorum().isWitness(member.name()) && policy.hasUnfencedStorage();
   }
 
-  private boolean protects(Group group) {
-    Policy policy = electorate.policy();
-    return policy.lacksFencing() && policy.fencing().exclusivity().includesAnyOf(group);
+  /**
+   * A node that may run the storage, and may not know that the target's daemon has started. It may
+   * still regard the target as off, and would then take the storage without the target's vote.
+   */
+  static Optional<NodeName> findUnawarePeer(
+      Electorate electorate, ClaimState claim, NodeName target) {
+    Generation generation =
+        electorate.findPeer(target).map(it -> it.peer().generation()).orElse(Generation.UNKNOWN);
+    return electorate.peers().stream()
+        .filter(it -> !it.name().equals(target) && mayHold(claim, it))
+        .filter(it -> !it.hasEchoed(target, generation))
+        .map(PeerOwnershipState::name)
+        .findFirst()
+        .filter(_ -> !storageOf(electorate.policy(), claim.bundle()).isEmpty());
   }
 
+  private static List<Resource> storageOf(Policy policy, Bundle bundle) {
+    return bundle.groups().stream()
+        .flatMap(it -> it.resources().stream())
+        .filter(it -> policy.lacksFencing() && policy.fencing().exclusivity().includes(it))
+        .toList();
+  }
+
+  /** Also ends the right if a reload has added storage, since no vote has covered that. */
   @SuppressWarnings("ReferenceEquality") // A comparison of the contents would cost as much.
   boolean applies() {
     if (examined.isEmpty()
         || examined.get().policy() != electorate.policy()
         || examined.get().bundle() != claim.bundle()) {
-      boolean applies = claim.bundle().groups().stream().anyMatch(this::protects);
-      examined = Optional.of(new Examined(electorate.policy(), claim.bundle(), applies));
+      List<Resource> before = examined.map(Examined::storage).orElse(List.of());
+      List<Resource> storage = storageOf(electorate.policy(), claim.bundle());
+      hasRight &= storage.stream().allMatch(it -> before.stream().anyMatch(it::isSameAs));
+      examined = Optional.of(new Examined(electorate.policy(), claim.bundle(), storage));
     }
-    return examined.get().applies();
+    return !examined.get().storage().isEmpty();
   }
 
-  /** Called in each evaluation, before the stance changes. */
-  void update(Moment now, boolean hasOwnVote) {
+  /**
+   * Called in each evaluation, before the stance changes.
+   *
+   * @param claimed a peer reports that it may run the bundle
+   */
+  void update(Moment now, boolean hasOwnVote, boolean claimed) {
+    if (!applies() || admin.isPinnedByMaintenance(claim)) {
+      hasRight = false;
+      lastOwner = Optional.empty();
+      return;
+    }
+    boolean contested = claimed || electorate.anyPeerMatches(this::listsStorage);
+    hasRight &= !contested;
     if (!hasRight && hasOwnVote && claim.stance().holdsVotes() && claim.handover().isEmpty()) {
-      hasRight =
-          isHandedOver()
-              || possibleHolders().stream().allMatch(it -> hasFreshVote(now, it))
-              || runsAllStorage();
+      hasRight = (!contested && (isHandedOver() || hasAllVotes(now))) || runsAllStorage();
     }
     if (hasRight) {
       lastOwner = Optional.empty();
     }
+  }
+
+  /** After a reload, a peer may still be stopping the storage as a part of its former line. */
+  private boolean listsStorage(PeerOwnershipState member) {
+    return !member.state().hasEnded()
+        && consistency.listsAsRunning(member.peer(), examined.orElseThrow().storage());
+  }
+
+  private boolean hasAllVotes(Moment now) {
+    return !electorate.anyPeerMatches(it -> mayHold(claim, it) && !hasFreshVote(now, it));
   }
 
   /** A voter that has timed this node out may since have been handed the bundle. */
@@ -114,18 +155,18 @@ final class StorageGuarantee {
         .isPresent();
   }
 
-  /** The previous daemon on this host had the right, because it has started these groups. */
+  /** This daemon or the previous one on this host had the right when it started that storage. */
   private boolean runsAllStorage() {
-    return claim.stance() == Stance.OWNING
-        && applies()
-        && claim.bundle().groups().stream()
-            .filter(this::protects)
-            .allMatch(it -> resources.runsWholeLine(it.name()));
+    return claim.stance() == Stance.OWNING && claim.bundle().allGroupsMatch(this::runsStorageOf);
+  }
+
+  private boolean runsStorageOf(GroupName group) {
+    return resources.runsAll(group, electorate.policy().fencing().exclusivity()::includes);
   }
 
   /** A node cannot pass on a right that it lacks; the next owner then needs all votes. */
-  boolean mayNameSuccessor() {
-    return !isPending();
+  boolean mayNameSuccessor(NodeName node) {
+    return !isPending() && findUnawarePeer(electorate, claim, node).isEmpty();
   }
 
   /** Called in each evaluation while this node's vote is with that peer. */
@@ -145,7 +186,7 @@ final class StorageGuarantee {
 
   /** Whether a vote that arrives may still change {@link #findAwaitedPeer}. */
   boolean isPending() {
-    return !hasRight && applies();
+    return applies() && !hasRight;
   }
 
   /**
@@ -153,9 +194,7 @@ final class StorageGuarantee {
    * since the group was acquired is this node's, so its services may still be repaired or changed.
    */
   boolean holdsBack(GroupName group) {
-    return applies()
-        && (!hasRight || findAwaitedPeer().isPresent())
-        && resources.hasUnstarted(group, electorate.policy().fencing().exclusivity()::includes);
+    return applies() && (!hasRight || findAwaitedPeer().isPresent()) && !runsStorageOf(group);
   }
 
   boolean permitsAcquisition() {
@@ -171,7 +210,9 @@ final class StorageGuarantee {
         electorate.peers().stream()
             .filter(it ->
                 mayRunItUnderAnotherName(it)
-                    || (!hasRight && mayHold(it) && (it.peer().isDead() || !hasVoted.test(it))))
+                    || (!hasRight
+                        && mayHold(claim, it)
+                        && (it.peer().isDead() || !hasVoted.test(it))))
             .toList();
     return awaited.stream()
         .filter(it -> it.peer().isDead())
@@ -179,13 +220,10 @@ final class StorageGuarantee {
         .or(() -> awaited.stream().findFirst());
   }
 
-  private List<PeerOwnershipState> possibleHolders() {
-    return electorate.peers().stream().filter(this::mayHold).toList();
-  }
-
   /** A reload may have removed a node from the line while that node still runs it. */
-  private boolean mayHold(PeerOwnershipState member) {
+  private static boolean mayHold(ClaimState claim, PeerOwnershipState member) {
     return !member.state().hasEnded()
+        && !member.isOffSinceBeforeRejoin()
         && (claim.mayBeOwnedBy(member.name())
             || member.report().stance(claim.name()).mayBeRunning());
   }
@@ -198,6 +236,6 @@ final class StorageGuarantee {
     return member.peer().isDead()
         && !member.state().hasEnded()
         && !electorate.policy().quorum().isWitness(member.name())
-        && consistency.hasDifferentHaresources(member.peer());
+        && (consistency.hasDifferentHaresources(member.peer()) || listsStorage(member));
   }
 }
