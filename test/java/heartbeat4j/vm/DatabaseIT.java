@@ -195,13 +195,8 @@ class DatabaseIT {
               () -> succeeds(standby, "grep ds:Outdated/ /proc/drbd"));
           awaitRows();
           control("off", owner);
-          await(
-              "DRBD refuses to promote " + standby,
-              () -> succeeds(standby, "dmesg | grep 'Need access to UpToDate'"));
           awaitOwner(owner);
           control("link", standby, "eth1", "up");
-          // Its failed start remains a warning until it is cleared.
-          run(standby, "ha clear drbddisk::r0");
         });
   }
 

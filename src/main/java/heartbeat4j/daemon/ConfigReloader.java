@@ -230,6 +230,7 @@ final class ConfigReloader {
     components.auxiliaryServices().applyConfiguration(old);
     components.vipManager().onConfigurationChanged();
     components.health().onConfigurationChanged();
+    components.drbd().onConfigurationChanged();
     components.director().applyConfiguration();
     components.replication().applyConfiguration(changed);
     components.metrics().applyConfiguration();

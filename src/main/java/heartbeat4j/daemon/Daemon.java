@@ -197,6 +197,7 @@ public final class Daemon {
       Engine engine,
       Configuration configuration)
       throws InterruptedException {
+    components.drbd().onConfigurationChanged();
     components.hostProblemRelay().start();
     RehearsalTrigger rehearsal = new RehearsalTrigger(context);
     CoreState core = RealReplicationHost.coreStateOf(engine, options.manageResources());

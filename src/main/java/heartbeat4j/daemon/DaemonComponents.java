@@ -95,6 +95,7 @@ final class DaemonComponents implements LinkListener {
   private final MetricsService metrics;
   private final DiskCheck diskCheck;
   private final HostProblemRelay hostProblemRelay;
+  private final DrbdMonitor drbd;
   private final HistoryService history;
 
   private final AtomicLong loopedBack = new AtomicLong();
@@ -143,6 +144,7 @@ final class DaemonComponents implements LinkListener {
     leases = new KernelLeases(context, vips);
     metrics = new MetricsService(context, this);
     diskCheck = new DiskCheck(context, director);
+    drbd = new DrbdMonitor(context);
     hostProblemRelay = new HostProblemRelay(context, this);
   }
 
@@ -227,6 +229,10 @@ final class DaemonComponents implements LinkListener {
 
   HostProblemRelay hostProblemRelay() {
     return hostProblemRelay;
+  }
+
+  DrbdMonitor drbd() {
+    return drbd;
   }
 
   KernelLeases leases() {
@@ -440,6 +446,7 @@ final class DaemonComponents implements LinkListener {
     helpers.addAll(metrics.statusRow().stream().toList());
     helpers.addAll(diskCheck.statusRows());
     helpers.addAll(storage.statusRows());
+    helpers.addAll(drbd.statusRows());
     helpers.addAll(
         StorageWarnings.of(
             context.configuration(),

@@ -174,6 +174,7 @@ final class RealEffects implements Effects {
       case Action.StoreNewerChange store -> newerChange.storeAsync(store.change());
       case Action.StoreTakeoverWait store -> storeTakeoverWait(store.waits());
       case Action.StoreMembers store -> storeMembers(store.state(), store.promised());
+      case Action.OutdateDrbd(String resource) -> components.drbd().outdate(resource);
       case Action.Reboot(String reason) -> services.rebootAndHalt(reason);
       case Action.NotifyRole role -> components.health().notifyRole(role);
       case Action.Reply reply -> replyToOperator(reply.request(), reply.accepted(), reply.text());

@@ -16,6 +16,7 @@ import heartbeat4j.protocol.model.policy.HealthRules;
 import heartbeat4j.protocol.model.policy.StopFailure;
 import heartbeat4j.protocol.model.policy.Tiebreaker;
 import heartbeat4j.protocol.model.policy.Timing;
+import heartbeat4j.protocol.model.resource.DrbdState;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.resource.Resource;
@@ -320,6 +321,7 @@ public final class Scenario {
       case "ha" -> administer(words);
       // by-hand RESOURCE on MACHINE: an operator starts it
       case "by-hand" -> startByHand(Resource.parse(words[1]), machine(words[3]));
+      case "drbd" -> changeDrbd(words);
       case "held" -> reportHeldDisks(words);
       case "takeover" -> submit(words[1], new OperatorCommand.Takeover(words[2]));
       case "cut", "isolate", "mtu", "heal", "unplug", "plug", "lose", "lag", "replay" ->
@@ -463,6 +465,25 @@ public final class Scenario {
   private void reportHeldDisks(String... words) {
     machine(words[1])
         .reportHeldDisks(new TreeSet<>(Stream.of(words).skip(2).map(GroupName::new).toList()));
+  }
+
+  /** drbd MACHINE [GROUP ROLE/ROLE DISK/DISK | GROUP down | unknown] */
+  private void changeDrbd(String... words) {
+    Machine machine = machine(words[1]);
+    if (words.length < 4) {
+      machine.setDrbd(machine.drbd().filter(_ -> words.length == 2));
+      return;
+    }
+    List<String> disks = words.length > 4 ? List.of(words[4].split("/")) : List.of();
+    machine.setDrbd(
+        Optional.of(
+            new DrbdState(
+                "r0",
+                List.of(new GroupName(words[2])),
+                words[3].split("/", 2)[0],
+                disks.stream().limit(1).toList(),
+                disks.stream().skip(1).toList(),
+                words[3].endsWith("/Primary"))));
   }
 
   /** Reports other evidence about a host whose heartbeats do not arrive. */

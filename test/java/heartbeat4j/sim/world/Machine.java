@@ -9,6 +9,7 @@ import heartbeat4j.protocol.model.LinkName;
 import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.resource.DrbdState;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.resource.Resource;
@@ -77,6 +78,7 @@ public final class Machine {
   private long frozenNanos;
   private final List<Runnable> afterThaw = new ArrayList<>();
   private List<Group> groups;
+  private Optional<DrbdState> drbd = Optional.empty();
   private Optional<ClusterFile> file = Optional.empty();
   private Optional<ClusterFile> loadedFile = Optional.empty();
   private Optional<Keyring> keyring = Optional.empty();
@@ -572,6 +574,26 @@ public final class Machine {
       daemon.ifPresent(it -> it.heldDisks = groups);
       engine.onHostExamined(moment(), new Event.HostExamined(problem, Set.of(), groups));
     });
+  }
+
+  /** Sets the state of the host's only DRBD resource, which its daemon samples once. */
+  public void setDrbd(Optional<DrbdState> state) {
+    drbd = state;
+    input(engine -> engine.onDrbdSampled(moment(), new Event.DrbdSampled(state.stream().toList())));
+  }
+
+  public Optional<DrbdState> drbd() {
+    return drbd;
+  }
+
+  /** As DRBD, which ignores the request while it is connected. The next sample shows the result. */
+  void outdateDrbd(String resource) {
+    drbd =
+        drbd.map(it ->
+            it.mayMissWrites() && !it.isDown()
+                ? new DrbdState(
+                    resource, it.groups(), it.role(), List.of("Outdated"), it.peerDisks(), false)
+                : it);
   }
 
   /** The last report of held disks that the present daemon has received. */

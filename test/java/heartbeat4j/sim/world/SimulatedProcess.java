@@ -399,6 +399,7 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
       case Action.StoreNewerChange store -> world.changes().store(machine, store.change());
       case Action.StoreTakeoverWait store -> storeTakeoverWait(store.waits());
       case Action.StoreMembers store -> storeMembers(store.state());
+      case Action.OutdateDrbd(String resource) -> machine.outdateDrbd(resource);
       case Action.Reboot(String reason) -> reboot(reason);
       case Action.NotifyRole role -> notifyRole(role);
       case Action.Reply reply -> replyToOperator(reply.request(), reply.accepted(), reply.text());

@@ -315,6 +315,10 @@ public final class Engine implements EventLoop.Driven {
     step(now, result);
   }
 
+  public void onDrbdSampled(Moment now, Event.DrbdSampled sample) {
+    step(now, sample);
+  }
+
   /** The failback window has opened or closed. */
   public void setFailbackWindowOpen(Moment now, boolean open) {
     step(now, new Event.FailbackWindow(open));

@@ -118,6 +118,7 @@ final class RehearsalHost implements Effects, AddressEffects {
           Action.StoreMembers _,
           Action.StoreNewerChange _,
           Action.StoreTakeoverWait _,
+          Action.OutdateDrbd _,
           Action.Reboot _,
           Action.NotifyRole _,
           Action.Reply _,

@@ -11,6 +11,7 @@ import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.model.status.Finding;
 import heartbeat4j.protocol.model.status.Finding.Kind;
+import heartbeat4j.protocol.model.status.GroupCondition;
 import heartbeat4j.protocol.model.status.HostProblem;
 import heartbeat4j.protocol.model.status.StatusProblem.Code;
 import heartbeat4j.protocol.model.step.Event;
@@ -29,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 
 /**
  * Derives the findings of the status from the service reports of all nodes. A node evaluates its
@@ -157,6 +159,19 @@ public final class ClusterAssessment {
     return localReporter.buildReport(now, policy.get(), layout);
   }
 
+  /** Passes on what each peer in contact reports about each of these groups. */
+  public void forEachPeerCondition(
+      List<GroupName> groups, BiConsumer<NodeName, GroupCondition> consumer) {
+    collectPeerReports()
+        .forEach((peer, report) -> {
+          for (int i = 0; i < layout.groups().size(); i++) {
+            if (groups.contains(layout.groups().get(i).name())) {
+              consumer.accept(peer, report.groups().get(i));
+            }
+          }
+        });
+  }
+
   public List<Finding> findings(Moment now) {
     Map<NodeName, ServiceReport> reports = collectReports(now);
     List<Finding> findings = new ArrayList<>();
@@ -215,8 +230,13 @@ public final class ClusterAssessment {
   }
 
   private Map<NodeName, ServiceReport> collectReports(Moment now) {
-    Map<NodeName, ServiceReport> reports = new TreeMap<>();
+    Map<NodeName, ServiceReport> reports = collectPeerReports();
     reports.put(policy.get().self(), localServiceReport(now));
+    return reports;
+  }
+
+  private Map<NodeName, ServiceReport> collectPeerReports() {
+    Map<NodeName, ServiceReport> reports = new TreeMap<>();
     List<Peer> withoutReport = new ArrayList<>();
     for (Peer peer : peersInContact()) {
       peer.serviceReport()

@@ -116,6 +116,7 @@ public final class Node implements ClusterView {
   private final SilentNodes silentNodes;
   private final RollbackDetector rollbackDetector;
   private final ClusterAssessment assessment;
+  private final DrbdGuard drbd;
   private final SteadyState steadyState;
   private final EvaluationBatch batch = new EvaluationBatch();
 
@@ -192,6 +193,7 @@ public final class Node implements ClusterView {
         new PlannedRestart(policy, ownership, condition.selfFence(), transmitter, outbox);
     this.heartbeatBuilder = newHeartbeatBuilder();
     this.assessment = new ClusterAssessment(policy, membership, pingMonitor, ownership, context);
+    this.drbd = new DrbdGuard(peers(), ownership, assessment, context);
     this.heartbeatSender = newHeartbeatSender(now);
     this.scriptMessages = newScriptMessages();
     this.clusterClear = new ClusterClear(membership, resources, transmitter, outbox);
@@ -199,14 +201,14 @@ public final class Node implements ClusterView {
     this.predictor = new TakeoverPredictor(membership, outbox);
     this.roleNotifier = new RoleNotifier(policy, resources, condition.checks(), outbox);
     this.steadyState = new SteadyState(now, membership, ownership, condition);
-
     this.wake = now;
     this.nextTimer = now;
     stallDetector.expectWakeAt(now);
   }
 
   private OperatorRequests newOperatorRequests() {
-    return new OperatorRequests(ownership, /* fencing= */ ownership, context, ipfail, clusterClear);
+    return new OperatorRequests(
+        ownership, /* fencing= */ ownership, context, ipfail, clusterClear, drbd);
   }
 
   private LocalCondition newLocalCondition(Moment now) {
@@ -341,6 +343,7 @@ public final class Node implements ClusterView {
         resources.forgetMonitorResults(replaced.monitors());
       }
       case Event.HostExamined result -> assessment.onHostExamined(result);
+      case Event.DrbdSampled sample -> drbd.onSampled(now, sample.states());
       case Event.FailbackWindow(boolean open) -> condition.failbackSchedule().setWindowOpen(open);
       case Event.WatchdogReport report -> condition.selfFence().onWatchdogReport(now, report);
       case Event.ScriptEnds ends -> resources.onScriptsFinished(now, ends.all());
@@ -393,6 +396,8 @@ public final class Node implements ClusterView {
     awaitedPeers.update(policy.get());
     // An overdue feed must make this node unwilling to own groups before it requests any.
     condition.selfFence().checkPendingFeed(now);
+    // Sets required checks, which the ownership protocol obeys.
+    drbd.evaluate(now);
     // The ownership protocol builds its bundles from the result of this regrouping.
     resources.regroup(isolation.isolatedGroups(now, policy.get(), ownership.usesLegacyProtocol()));
     ownership.setPingLimits(ipfail.updatePingLimits(now));
@@ -716,6 +721,7 @@ public final class Node implements ClusterView {
     ownership.fences().continueFrom(previous.ownership.fences());
     resources.continueFrom(previous.resources);
     assessment.continueFrom(previous.assessment);
+    drbd.continueFrom(previous.drbd);
     clusterClear.continueFrom(previous.clusterClear);
     roleNotifier.continueFrom(previous.roleNotifier);
     condition.tiebreaker().continueFrom(previous.condition.tiebreaker());

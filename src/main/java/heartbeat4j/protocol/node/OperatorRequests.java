@@ -1,6 +1,7 @@
 package heartbeat4j.protocol.node;
 
 import heartbeat4j.protocol.heartbeat3.Ipfail;
+import heartbeat4j.protocol.model.AdminSetting;
 import heartbeat4j.protocol.model.CommandResult;
 import heartbeat4j.protocol.model.Holdings;
 import heartbeat4j.protocol.model.Moment;
@@ -24,6 +25,7 @@ import heartbeat4j.protocol.safety.memberchange.MemberChange;
 import heartbeat4j.protocol.safety.resourcechange.ConfigConsistency;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 
 /** Dispatches an operator's command and replies to it. */
@@ -35,6 +37,7 @@ record OperatorRequests(
     Administration admin,
     MemberChange members,
     Ipfail ipfail,
+    DrbdGuard drbd,
     Outbox outbox) {
 
   OperatorRequests(
@@ -42,7 +45,8 @@ record OperatorRequests(
       FenceSource fencing,
       RuleContext context,
       Ipfail ipfail,
-      ClusterClear clusterClear) {
+      ClusterClear clusterClear,
+      DrbdGuard drbd) {
     this(
         ownership,
         fencing,
@@ -51,6 +55,7 @@ record OperatorRequests(
         context.condition().admin(),
         context.condition().memberChange(),
         ipfail,
+        drbd,
         context.outbox());
   }
 
@@ -137,6 +142,13 @@ record OperatorRequests(
     if (ownership.quorum().filter(it -> !it.present()).isPresent()) {
       return new Answer(
           /* accepted= */ false, "this node has no quorum; run the command on one that has");
+    }
+    if (command.on() && command.kind() == AdminSetting.Kind.STANDBY) {
+      String node = command.target().isEmpty() ? policy.self().text() : command.target();
+      Optional<String> refusal = drbd.findStandbyRefusal(policy, node);
+      if (refusal.isPresent()) {
+        return new Answer(/* accepted= */ false, refusal.get());
+      }
     }
     return new AdminCommands(policy, consistency.isHaresourcesAgreed(), admin)
         .run(now, command, ownership.usesLegacyProtocol(), fencing.fences().opponentInFenceRace());

@@ -167,6 +167,7 @@ final class ModelHost {
           Action.StoreTakeoverWait _,
           Action.StoreMembers _,
           Action.StoreNewerChange _,
+          Action.OutdateDrbd _,
           Action.RunHandler _,
           Action.NotifyClients _,
           Action.NotifyLink _,

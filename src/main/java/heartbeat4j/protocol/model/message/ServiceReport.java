@@ -11,8 +11,9 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * What a heartbeat reports about the sender's services. It affects the status and the choice of a
- * node for a failed service, never safety. Heartbeat 3 and releases up to 4.1.0 send none.
+ * What a heartbeat reports about the sender's services. It affects the status, the choice of a node
+ * for a failed service and the outdating of DRBD, never exclusion. Heartbeat 3 and releases up to
+ * 4.1.0 send none.
  *
  * @param lines the checksum of the sorted lines to which the group indexes refer
  * @param checks the checksum of the sender's health checks and monitors

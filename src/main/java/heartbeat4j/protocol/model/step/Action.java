@@ -124,6 +124,9 @@ public sealed interface Action {
    */
   record StoreMembers(MemberState state, boolean promised) implements HostAction {}
 
+  /** Mark this host's disk of the DRBD resource as outdated, so that DRBD does not promote it. */
+  record OutdateDrbd(String resource) implements HostAction {}
+
   /** Reboot this machine at once, without stopping anything. */
   record Reboot(String reason) implements HostAction {}
 

@@ -13,6 +13,7 @@ import heartbeat4j.protocol.model.policy.Check;
 import heartbeat4j.protocol.model.policy.Monitor;
 import heartbeat4j.protocol.model.policy.Policy;
 import heartbeat4j.protocol.model.resource.BuiltInAddresses;
+import heartbeat4j.protocol.model.resource.DrbdState;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.resource.JobId;
 import heartbeat4j.protocol.model.resource.ScriptResult;
@@ -117,6 +118,9 @@ public sealed interface Event {
     public static final HostExamined HEALTHY =
         new HostExamined(Optional.empty(), Collections.emptySet(), Collections.emptySet());
   }
+
+  /** The DRBD resources that groups need here; empty if their state cannot be read. */
+  record DrbdSampled(List<DrbdState> states) implements Event {}
 
   /** The failback window has opened or closed. */
   record FailbackWindow(boolean open) implements Event {}
