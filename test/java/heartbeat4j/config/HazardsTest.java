@@ -8,12 +8,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import heartbeat4j.config.diagnostics.Problem;
 import heartbeat4j.config.diagnostics.Severity;
 import heartbeat4j.config.model.Hazard;
+import heartbeat4j.protocol.model.message.OwnershipReport;
 import heartbeat4j.protocol.model.policy.Policy;
 import heartbeat4j.protocol.model.resource.Resource;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -94,6 +97,24 @@ class HazardsTest {
   })
   void validArgumentsOfBundledScriptsAreAccepted(String resource) {
     assertEquals(List.of(), errorsOfAChange(accept("", "primary " + resource)));
+  }
+
+  @Test
+  void groupsBeyondTheVotingLimitAreRefused() {
+    String lines =
+        IntStream.rangeClosed(0, OwnershipReport.ENTRIES_MAX)
+            .mapToObj("primary httpd::%d"::formatted)
+            .collect(Collectors.joining(";"));
+
+    assertOnlyAChangeIsRefused("node third", lines, "exceed the voting limit");
+  }
+
+  @Test
+  void pairWhoseOnlyMediumIsAPingNodeIsRefused() {
+    ConfigResult result = TestConfig.validate("node primary secondary\nping 192.0.2.1\n", host);
+
+    assertInstanceOf(ConfigResult.Accepted.class, result);
+    assertTrue(errorsOfAChange(result).getFirst().contains("no configured medium carries"));
   }
 
   @Test

@@ -16,6 +16,7 @@ import heartbeat4j.config.model.AuthKeys;
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.Configuration;
 import heartbeat4j.config.model.Directive;
+import heartbeat4j.config.model.Hazard;
 import heartbeat4j.config.model.HealthConfig;
 import heartbeat4j.config.model.HostFacts;
 import heartbeat4j.config.model.HostFacts.Entry;
@@ -125,10 +126,14 @@ public record ConfigFiles(
       return;
     }
     if (draft.nodes.size() > 2) {
-      file.warn(
-          "%d groups exceed the voting limit of %d, and the rest never start; combine"
-              + " resources into fewer lines",
-          groups, OwnershipReport.ENTRIES_MAX);
+      String text =
+          "%d groups exceed the voting limit of %d, and the rest never start; combine resources"
+              + " into fewer lines";
+      draft.hazards.add(
+          Hazard.report(
+              file,
+              text.formatted(groups, OwnershipReport.ENTRIES_MAX),
+              policy -> policy.nodes().size() > 2 && policy.groups().size() >= groups));
     } else if (draft.scalars.isSetTo(Directive.GROUPS_MOVE, "alone")) {
       file.error(
           "%d groups, but at most %d can move alone; combine resources into fewer"

@@ -4,6 +4,7 @@ import heartbeat4j.config.diagnostics.Problems.Place;
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.Configuration.Client;
 import heartbeat4j.config.model.Directive;
+import heartbeat4j.config.model.Hazard;
 import heartbeat4j.config.model.MediumConfig;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.policy.AddressLease;
@@ -60,9 +61,14 @@ public final class CrossChecks {
               "no heartbeat link is configured; add for example \"ucast eth0"
                   + " ADDRESS-OF-PEER\"");
     } else if (hasValidMedium && draft.media.stream().allMatch(m -> m.link().isEmpty())) {
-      draft
-          .wholeFilePlace()
-          .warn("no configured medium carries heartbeats; add a ucast, bcast or mcast line");
+      String text = "no configured medium carries heartbeats; add a ucast, bcast or mcast line";
+      if (draft.nodes.size() > 1) {
+        // Each node would take the others for dead, and run all groups.
+        draft.hazards.add(
+            Hazard.report(draft.wholeFilePlace(), text, policy -> policy.links().isEmpty()));
+      } else {
+        draft.wholeFilePlace().warn("%s", text);
+      }
     }
   }
 
