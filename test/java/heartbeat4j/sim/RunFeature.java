@@ -25,6 +25,8 @@ public enum RunFeature {
   HEALTH_CHECKS(PLACEMENT, GUARANTEES),
   /** Services are monitored, and crash or fail their application check. */
   MONITORS(PLACEMENT, GUARANTEES),
+  /** After the healing, a service without a monitor crashes. It has no effect with monitors. */
+  UNMONITORED_CRASH(PLACEMENT, GUARANTEES),
   /** Daemons are restarted while their groups keep running. */
   PLANNED_RESTARTS(PLACEMENT, GUARANTEES, MEMBERS),
   /** Timing, time limits, the address lease and flap damping have the product's defaults. */

@@ -158,6 +158,7 @@ public final class RunGenerator {
     add(RunFeature.HEALTH_CHECKS, chance(1, 4));
     add(RunFeature.MONITORS, chance(1, 4));
     add(RunFeature.PLANNED_RESTARTS, chance(1, 4));
+    add(RunFeature.UNMONITORED_CRASH, seed % 8 == 0);
   }
 
   /** Together or alone, unless the selection asks for another value. */

@@ -47,6 +47,7 @@ import heartbeat4j.sim.trials.OutdatedNodeTrial;
 import heartbeat4j.sim.trials.PlannedMove;
 import heartbeat4j.sim.trials.ReloadTrial;
 import heartbeat4j.sim.trials.RestartWithAbsentNode;
+import heartbeat4j.sim.trials.UnmonitoredCrashTrial;
 import heartbeat4j.sim.world.ClusterSetup;
 import heartbeat4j.sim.world.Faults;
 import heartbeat4j.sim.world.Haresources;
@@ -424,6 +425,10 @@ public final class Simulation {
       awaitFinalPlacement(world.machines());
       database.get().verify(livenessBound());
       awaitFinalPlacement(world.machines());
+    }
+    if (spec.has(RunFeature.UNMONITORED_CRASH) && !spec.has(RunFeature.MONITORS)) {
+      awaitFinalPlacement(world.machines());
+      new UnmonitoredCrashTrial(world, spec.seed()).run();
     }
     if (delays.isPresent()) {
       delays.get().disturbHealthyCluster();

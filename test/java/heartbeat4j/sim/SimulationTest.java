@@ -74,7 +74,8 @@ class SimulationTest {
         "planned-moves",
         "quorum-off",
         "release-switches",
-        "reloads"
+        "reloads",
+        "unmonitored-crashes"
       })
   @DisabledIfSystemProperty(named = "sim.seed", matches = ".+")
   void fixedSeedsPass(String file) {

@@ -11,7 +11,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The kinds of storage that are searched for stray copies, and the lines in which they appear. */
 class StrayStorageTest {
   private static final String DISK = "Filesystem::/dev/sdb::/data";
-  private static final List<String> CRITICAL = List.of("alice says CRITICAL", "bob says CRITICAL");
   private static final List<String> OK = List.of("alice says OK", "bob says OK");
 
   @ParameterizedTest
@@ -25,7 +24,7 @@ class StrayStorageTest {
         "drbddisk::r0"
       })
   void everyKindOfStorageIsStillSearchedWhenServicesNoLongerAre(String storage) {
-    assertEquals(CRITICAL, verdictsAfter("group alice 192.0.2.10 " + storage + " db", storage));
+    assertEquals(OK, verdictsAfterStopOfCopy("group alice 192.0.2.10 " + storage + " db", storage));
   }
 
   @ParameterizedTest
@@ -37,7 +36,7 @@ class StrayStorageTest {
     "group alice 192.0.2.10 DISK db; group alice 192.0.2.11 Filesystem::/dev/sdb::/logs"
   })
   void storageIsFoundInAnyLine(String settings) {
-    assertEquals(CRITICAL, verdictsAfter(settings.replace("DISK", DISK), DISK));
+    assertEquals(OK, verdictsAfterStopOfCopy(settings.replace("DISK", DISK), DISK));
   }
 
   @ParameterizedTest
@@ -51,6 +50,7 @@ class StrayStorageTest {
         > run 10s
         > by-hand %1$s on bob
         > run 40s
+        > assert order bob start %1$s
         > verdict
         """;
 
@@ -70,22 +70,24 @@ class StrayStorageTest {
         > run 10s
         > by-hand %1$s on bob
         > run 40s
+        > assert order bob start %1$s
         > verdict
         """;
 
     assertEquals(OK, verdicts(script.formatted(DISK, other)));
   }
 
-  private static List<String> verdictsAfter(String settings, String storage) {
+  private static List<String> verdictsAfterStopOfCopy(String settings, String storage) {
     return verdicts(
         """
         auth crc
-        %s
+        %1$s
         > start alice
         > start bob
         > run 400s
-        > by-hand %s on bob
+        > by-hand %2$s on bob
         > run 35s
+        > assert hosts %2$s alice, alice+bob, alice
         > verdict
         """
             .formatted(settings.replace("; ", "\n"), storage));

@@ -35,6 +35,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -66,6 +67,14 @@ class VerdictTest {
 
   private void run(long seconds) {
     world.scheduler().runUntil(world.now() + seconds * Time.SECOND);
+  }
+
+  private void runUntil(BooleanSupplier reached) {
+    long end = world.now() + 60 * Time.SECOND;
+    while (!reached.getAsBoolean()) {
+      assertTrue(world.now() < end, "the state was not reached within a minute");
+      world.scheduler().runUntil(world.now() + 10 * Time.MILLISECOND);
+    }
   }
 
   private static List<Code> codes(Machine machine) {
@@ -272,11 +281,14 @@ class VerdictTest {
     assertEquals(List.of(Code.PEER_PROBLEM), codes(bob));
   }
 
+  /** The daemon cannot notice the end of a service whose status has never reported it running. */
   @Test
   void okVerdictWhileAServiceIsDownIsAViolation() {
-    start();
+    ResourceSlot service = new ResourceSlot(WEB, 1);
+    world.machines().forEach(Machine::start);
+    runUntil(() -> alice.scripts().runs(service));
 
-    alice.scripts().removeWithoutScript(new ResourceSlot(WEB, 1));
+    alice.scripts().removeWithoutScript(service);
 
     assertThrows(Violation.class, () -> run(60));
     assertEquals(List.of(), codes(alice));
@@ -285,8 +297,11 @@ class VerdictTest {
   @Test
   void strayCopyThatIsStillReportedAfterTheNextCheckIsAViolation() {
     start();
-    bob.scripts().startByHand(new ResourceSlot(WEB, 1));
-    run(45);
+    ResourceSlot copy = new ResourceSlot(WEB, 1);
+    bob.scripts().startByHand(copy);
+    runUntil(() -> !bob.scripts().runs(copy));
+    bob.scripts().startByHand(copy);
+    run(10);
     assertTrue(codes(bob).contains(Code.STRAY_RESOURCE));
 
     run(30);

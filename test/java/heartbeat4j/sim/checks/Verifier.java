@@ -289,7 +289,7 @@ public final class Verifier {
   }
 
   /** Unlike other scripts, this check excuses no delay and begins no acquisition. */
-  public void onStrayCheckLaunched(Machine machine, ResourceSlot slot, boolean onlyOne) {
+  public void onBackgroundCheckLaunched(Machine machine, ResourceSlot slot, boolean onlyOne) {
     require(onlyOne, "%s: two scripts of %s at once", machine.name(), slot.group());
     admin.onScriptLaunched(machine, slot.group(), slot, Verb.STATUS);
   }

@@ -51,7 +51,7 @@ public final class SimulatedScripts {
     HANGS
   }
 
-  private record RunningOperation(Verb verb, boolean strayCheck, TreeSet<ResourceSlot> places) {}
+  private record RunningOperation(Verb verb, boolean background, TreeSet<ResourceSlot> places) {}
 
   /** A start script adds its address within this time, long before it ends. */
   private static final long ADDS_WITHIN = 100 * Time.MILLISECOND;
@@ -67,6 +67,7 @@ public final class SimulatedScripts {
   private final Random strayRandom = new Random(1);
 
   private final Random reclaimRandom = new Random(2);
+  private final Random watchRandom = new Random(3);
 
   private final TreeSet<ResourceSlot> running = new TreeSet<>();
 
@@ -332,9 +333,9 @@ public final class SimulatedScripts {
     return GroupRunner.RETRY.plus(world.limits().status()).toNanos();
   }
 
-  /** Whether a script of the group runs, other than a search for a stray copy. */
+  /** Whether a script of the group runs, other than a check that no group waits for. */
   public boolean runsScriptOf(GroupName group) {
-    return busy.containsKey(group) && !busy.get(group).strayCheck();
+    return busy.containsKey(group) && !busy.get(group).background();
   }
 
   /** The groups that are being started, stopped or probed; a monitor's check does not count. */
@@ -364,7 +365,7 @@ public final class SimulatedScripts {
 
   private void runScript(Action.RunScript job, ResourceSlot slot, Consumer<ScriptResult> whenDone) {
     boolean application = job.purpose() == Action.RunScript.Purpose.APPLICATION_CHECK;
-    boolean injectable = !application && !isUnmonitoredStrayCheck(job);
+    boolean injectable = !application && !isUnmonitoredStrayCheck(job) && !isWatch(job);
     Long slow = injectable ? delays.remove(job.resource() + " " + job.verb().word()) : null;
     long length =
         (slow == null ? 0 : slow)
@@ -411,8 +412,8 @@ public final class SimulatedScripts {
   }
 
   private void register(Action.RunScript job, ResourceSlot slot) {
-    if (isStrayCheck(job)) {
-      world.verifier().onStrayCheckLaunched(machine, slot, registerOperation(job, slot));
+    if (isBackgroundCheck(job)) {
+      world.verifier().onBackgroundCheckLaunched(machine, slot, registerOperation(job, slot));
     } else if (isReclaim(job)) {
       world.verifier().onReclaimLaunched(machine, job.group(), slot, registerOperation(job, slot));
     } else {
@@ -425,6 +426,7 @@ public final class SimulatedScripts {
   private Random random(Action.RunScript job) {
     return switch (job.purpose()) {
       case STRAY_CHECK -> strayRandom;
+      case WATCH -> watchRandom;
       case RECLAIM -> reclaimRandom;
       case TRANSITION, MONITOR, APPLICATION_CHECK -> random;
     };
@@ -436,6 +438,15 @@ public final class SimulatedScripts {
 
   private static boolean isStrayCheck(Action.RunScript job) {
     return job.purpose() == Action.RunScript.Purpose.STRAY_CHECK;
+  }
+
+  /** Such a call appears in a transcript only if it finds the resource stopped. */
+  private static boolean isWatch(Action.RunScript job) {
+    return job.purpose() == Action.RunScript.Purpose.WATCH;
+  }
+
+  private static boolean isBackgroundCheck(Action.RunScript job) {
+    return isStrayCheck(job) || isWatch(job);
   }
 
   /**
@@ -474,7 +485,8 @@ public final class SimulatedScripts {
   private boolean registerOperation(Action.RunScript job, ResourceSlot slot) {
     RunningOperation operation =
         busy.computeIfAbsent(
-            job.group(), _ -> new RunningOperation(job.verb(), isStrayCheck(job), new TreeSet<>()));
+            job.group(),
+            _ -> new RunningOperation(job.verb(), isBackgroundCheck(job), new TreeSet<>()));
     boolean first = operation.places().isEmpty();
     operation.places().add(slot);
     return first
@@ -494,7 +506,7 @@ public final class SimulatedScripts {
     operation.places().remove(slot);
     if (operation.places().isEmpty()) {
       busy.remove(group);
-      if (!operation.strayCheck()) {
+      if (!operation.background()) {
         world.verifier().history().onScriptEnded(machine, group);
       }
     }
@@ -557,7 +569,7 @@ public final class SimulatedScripts {
         job.verb() != Verb.STATUS || killed || world.hasUnreliableStatus(job.group())
             ? ""
             : runs(slot) ? "running" : "stopped";
-    if (runs(slot) || !isUnmonitoredStrayCheck(job)) {
+    if (runs(slot) ? !isWatch(job) : !isUnmonitoredStrayCheck(job)) {
       world.trace(
           machine.name(), job.verb().word() + " " + job.resource() + " " + !fails + " " + text);
     }

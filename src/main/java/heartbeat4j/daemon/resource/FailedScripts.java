@@ -59,10 +59,10 @@ final class FailedScripts {
     }
   }
 
-  /** The status "stopped" is a failure only for a monitor. */
+  /** The status "stopped" is a failure only for a resource that should be running. */
   private static boolean isExpectedStoppedStatus(Action.RunScript job, ScriptResult result) {
     return job.verb() == Verb.STATUS
-        && job.purpose() != Action.RunScript.Purpose.MONITOR
+        && !job.purpose().expectsRunning()
         && ResourceStatus.of(job.resource(), result) == ResourceStatus.STOPPED;
   }
 

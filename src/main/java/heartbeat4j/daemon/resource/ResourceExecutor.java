@@ -344,7 +344,7 @@ public final class ResourceExecutor implements AutoCloseable {
                 .announced()
                 .map(context.scriptEnvironment()::forResourceWithTimeout)
                 .orElseGet(context.scriptEnvironment()::forResources));
-    if (job.purpose() == Action.RunScript.Purpose.MONITOR) {
+    if (job.purpose().expectsRunning()) {
       // Without it, an OCF agent takes the call for the first probe.
       environment.put(
           "OCF_RESKEY_CRM_meta_interval", Long.toString(monitorInterval(job).toMillis()));
@@ -352,7 +352,7 @@ public final class ResourceExecutor implements AutoCloseable {
     return environment;
   }
 
-  /** During a reload the monitor may be missing here; any positive value then serves. */
+  /** If the resource has no monitor, any positive value serves. */
   private Duration monitorInterval(Action.RunScript job) {
     return context.configuration().health().monitors().stream()
         .filter(it -> it.group().equals(job.group()))

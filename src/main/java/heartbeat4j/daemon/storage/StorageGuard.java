@@ -260,7 +260,7 @@ public final class StorageGuard implements AutoCloseable {
       ResourceStatus status = ResourceStatus.of(job.resource(), result);
       if (status == ResourceStatus.RUNNING) {
         onFoundRunning();
-        return job.purpose() == Purpose.MONITOR ? failIfReadOnly(result) : result;
+        return job.purpose().expectsRunning() ? failIfReadOnly(result) : result;
       }
       boolean stray = job.purpose() == Purpose.STRAY_CHECK;
       // Another resource on the same device may be halfway through its mount or unmount.
@@ -279,7 +279,7 @@ public final class StorageGuard implements AutoCloseable {
           : ScriptResult.deviceInUse(hold.get().describe());
     }
 
-    /** Only for a monitor, because all other calls ask whether the file system is mounted. */
+    /** Only for periodic checks, because all other calls ask whether the file system is mounted. */
     private ScriptResult failIfReadOnly(ScriptResult running) throws InterruptedException {
       return readOnly
           .findFailure(job.resource(), reader)
@@ -288,7 +288,7 @@ public final class StorageGuard implements AutoCloseable {
     }
 
     private void onFoundRunning() throws InterruptedException {
-      if (job.purpose() != Purpose.MONITOR) {
+      if (!job.purpose().expectsRunning()) {
         inspector.recordMount();
       }
       if (!freezes.isAnyBlocked()) {

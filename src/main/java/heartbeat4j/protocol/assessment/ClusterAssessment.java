@@ -111,7 +111,7 @@ public final class ClusterAssessment {
     nextSample = now.plus(SAMPLE_INTERVAL);
     localReporter.trackIncompleteReload(now);
     if (ownership.hasJoined() && !ownership.isLeaving() && !outbox.isProcessEnding()) {
-      services.launchDueStrayCheck(now, admin.currentRestrictions().unmanaged());
+      services.launchDueChecks(now, admin.currentRestrictions().unmanaged());
     }
     sampleDifferences(now);
     stops.sample(now);

@@ -195,10 +195,14 @@ final class GroupAssessment {
             OpenEnum.of(cause.operation()),
             cause.describe(),
             activeNodes.contains(node));
+    String advice =
+        cause.operation() == FailureCause.Operation.WATCH
+            ? "; the line \"monitor %s\" in ha.cf would restart it".formatted(resource.text())
+            : "";
     return new Finding(
         Kind.FAILURE,
         name().text(),
-        failure.describeAs(resource.text()),
+        failure.describeAs(resource.text()) + advice,
         Optional.empty(),
         Optional.of(failure));
   }

@@ -416,6 +416,7 @@ public final class VotingOwnership implements OwnershipProtocol {
     if (moves.completeHandoverOfOutdatedNode(now, candidacies.all()) || continued) {
       dirtyGroups.markAll();
     }
+    stopStrayCopies();
     runElection();
     applyTargetStates();
     onlyPeer
@@ -462,6 +463,20 @@ public final class VotingOwnership implements OwnershipProtocol {
     }
     if (voting.adminRules().updateRestrictions(now, isLeaving())) {
       dirtyGroups.markAll();
+    }
+  }
+
+  /** With another haresources, the owner may not know the resource, which then runs only here. */
+  private void stopStrayCopies() {
+    if (!resources.localServices().hasStrayCopyToStop()
+        || !phase().isStable()
+        || !electorate.hasSameHaresources()) {
+      return;
+    }
+    for (Candidacy each : candidacies.all()) {
+      if (each.stopStrayCopies(now)) {
+        dirtyGroups.markAll();
+      }
     }
   }
 

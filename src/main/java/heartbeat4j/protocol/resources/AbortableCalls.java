@@ -13,8 +13,8 @@ import java.util.function.Predicate;
 
 /**
  * Launches script calls, and aborts those that no group waits for as soon as they are in the way of
- * another. Those are the checks for stray resources, and the calls that the previous generation has
- * left running, such as a monitor's during a reload that changes the nodes.
+ * another. Those are the checks for stray and for unmonitored resources, and the calls that the
+ * previous generation has left running, such as a monitor's during a reload that changes the nodes.
  */
 final class AbortableCalls {
   /** A task that waits for the end of the calls in its way. */
@@ -26,6 +26,7 @@ final class AbortableCalls {
   private final Map<JobId, Action.RunScript> needed = new TreeMap<>();
 
   private final Map<JobId, Action.RunScript> abortable = new TreeMap<>();
+  private final Set<JobId> inherited = new TreeSet<>();
   private final Set<JobId> aborted = new TreeSet<>();
   private final List<Deferred> deferred = new ArrayList<>();
 
@@ -36,6 +37,7 @@ final class AbortableCalls {
   void continueFrom(AbortableCalls previous) {
     abortable.putAll(previous.abortable);
     abortable.putAll(previous.needed);
+    inherited.addAll(abortable.keySet());
   }
 
   void launch(Action.RunScript call) {
@@ -48,8 +50,10 @@ final class AbortableCalls {
     outbox.add(call);
   }
 
-  boolean isAnyAbortableRunning() {
-    return !abortable.isEmpty();
+  /** One check for each purpose runs at a time, and none beside a previous generation's call. */
+  boolean mayLaunchAbortable(Action.RunScript.Purpose purpose) {
+    return abortable.values().stream()
+        .noneMatch(it -> it.purpose() == purpose || inherited.contains(it.job()));
   }
 
   /** Whether that running call has been aborted, so that its result means nothing. */

@@ -41,6 +41,7 @@ import java.util.function.Supplier;
  * RUNNING --its line has changed--> STOPPING down to what was taken out --> STARTING the rest
  * STARTING, RUNNING --ownership lost--> the running call is aborted --> STOPPING
  * STOPPED --probed after maintenance, found--> RUNNING --probed, all gone--> STOPPING
+ * STOPPED --a stray copy runs--> STOPPING
  * FAILED, BLOCKED: retried after RETRY, and at once when the target state changes
  * </pre>
  */
@@ -96,7 +97,9 @@ public final class GroupRunner {
     this.runState = new GroupRunState(line, leftRunning, outbox);
     this.scripts = new GroupScripts(records, outbox, jobIds, calls, builtIn);
     this.stops = new GroupStops(line, runState, scripts, records, outbox);
-    this.starts = new GroupStarts(line, runState, scripts, stops, resourceMonitors, outbox);
+    this.starts =
+        new GroupStarts(
+            line, runState, scripts, stops, resourceMonitors, this::hasRunSinceAcquired, outbox);
     this.probe = new GroupProbe(line, runState, scripts, starts, stops, resourceMonitors);
     this.rechecks = new StatusRechecks(line, scripts, resourceMonitors);
     this.reclaims = new GroupReclaims(outbox);
@@ -162,6 +165,11 @@ public final class GroupRunner {
   /** Whether all resources were started or found running, and none has been lost since. */
   boolean isFullyStarted() {
     return runState.areAllResourcesStarted() && !line.hasPendingChange();
+  }
+
+  /** Whether a start is incomplete or has not begun, and no failure prevents it. */
+  boolean hasYetToStart() {
+    return !isFullyStarted() && !waitsForRetry() && target() != TargetState.ISOLATED;
   }
 
   /** As {@link #isFullyStarted}, and no part of the line is held back after a reload. */
@@ -397,6 +405,20 @@ public final class GroupRunner {
     return probe;
   }
 
+  /**
+   * Stops these members of the stopped group, from right to left.
+   *
+   * @param found selects those that are known to run, whose stop must succeed
+   */
+  void stopStrayCopies(List<Resource> copies, Predicate<Resource> found) {
+    copies.stream().filter(found).forEach(line::assumeActive);
+    line.markHeld();
+    String reason = "another node owns the group";
+    outbox.logDecision(WARN, "Stopping the stray copy of " + copies.getFirst(), reason);
+    List<Integer> indexes = copies.stream().map(group().resources()::indexOf).toList();
+    stops.stopResources(indexes.reversed(), GroupState.STOPPED, reason);
+  }
+
   /** True once after a probe has found resources that the cluster did not start. */
   boolean consumeFoundRunningFlag() {
     boolean found = runState.wasFoundRunning();
@@ -460,7 +482,7 @@ public final class GroupRunner {
       case STOPPING -> stops.retryIfDue(now);
       case FAILED -> evaluateFailed(now);
       case BLOCKED -> evaluateBlocked(now);
-      case STARTING -> throw new IllegalStateException("state STARTING without a running script");
+      case STARTING -> starts.continueAfterWait(now);
     }
   }
 

@@ -1,11 +1,14 @@
 package heartbeat4j.protocol.resources;
 
+import static heartbeat4j.protocol.model.Invariants.check;
 import static heartbeat4j.protocol.model.Notice.Level.CRIT;
 import static heartbeat4j.protocol.model.Notice.Level.ERROR;
+import static heartbeat4j.protocol.model.Notice.Level.INFO;
 import static heartbeat4j.protocol.model.Notice.Level.WARN;
 
 import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.model.resource.ResourceIdentity;
 import heartbeat4j.protocol.model.resource.ResourceStatus;
@@ -21,10 +24,12 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.Predicate;
 
 /**
  * Starts the resources of one group from left to right. Each one's status is checked first, and a
- * running one is skipped. Adjacent built-in addresses are checked and started as one batch.
+ * running one is skipped. Adjacent built-in addresses are checked and started as one batch. The
+ * first start of a service or disk waits for the earlier lines; see {@link LineOrder}.
  */
 final class GroupStarts {
   private final GroupLine line;
@@ -33,6 +38,12 @@ final class GroupStarts {
   private final GroupStops stops;
   private final ResourceMonitors monitors;
   private final Outbox outbox;
+  private final Predicate<Resource> hasRunSinceAcquired;
+
+  private Optional<GroupName> awaitedLine = Optional.empty();
+
+  /** The index at which the start continues when {@link #awaitedLine} has started. */
+  private OptionalInt waitingAt = OptionalInt.empty();
 
   /** The members that this start adds to the running group; empty if it covers the whole line. */
   private List<Resource> added = List.of();
@@ -73,7 +84,9 @@ final class GroupStarts {
       GroupScripts scripts,
       GroupStops stops,
       ResourceMonitors monitors,
+      Predicate<Resource> hasRunSinceAcquired,
       Outbox outbox) {
+    this.hasRunSinceAcquired = hasRunSinceAcquired;
     this.line = line;
     this.runState = runState;
     this.scripts = scripts;
@@ -88,6 +101,10 @@ final class GroupStarts {
 
   void setLineTruncated(boolean heldBack) {
     truncated = heldBack;
+  }
+
+  void setAwaitedLine(Optional<GroupName> earlier) {
+    awaitedLine = earlier;
   }
 
   void recordHeldByPeer() {
@@ -155,11 +172,50 @@ final class GroupStarts {
     List<Integer> indexes = scope.stream().filter(it -> it >= first).toList();
     if (indexes.isEmpty()) {
       finish();
+    } else if (line.isInactive(resourceAt(indexes.getFirst()))
+        && mustAwaitEarlierLine(indexes.getFirst())) {
+      // The status call waits too, because the script may be on a disk of that line.
+      awaitEarlierLine(indexes.getFirst());
     } else {
       int batchSize = scripts.nextBatchSize(line.current(), indexes);
       List<Integer> batch = indexes.subList(0, batchSize);
       inactiveBeforeCheck = batch.stream().map(this::resourceAt).filter(line::isInactive).toList();
       scripts.run(line.current(), Work.CHECK, batch);
+    }
+  }
+
+  private boolean mustAwaitEarlierLine(int index) {
+    return awaitedLine.isPresent()
+        && runState.target() == TargetState.WANTED
+        && ResourceIdentity.isDependency(resourceAt(index))
+        && !hasRunSinceAcquired.test(resourceAt(index));
+  }
+
+  private void awaitEarlierLine(int index) {
+    waitingAt = OptionalInt.of(index);
+    String reason = "it follows group %s in haresources".formatted(awaitedLine.orElseThrow());
+    runState.setReason("%s waits, because %s".formatted(resourceAt(index).publicName(), reason));
+    outbox.logDecision(INFO, "The start of %s waits".formatted(resourceAt(index)), reason);
+  }
+
+  /** Ends the wait for an earlier line if it is over, or if the group has other work to do. */
+  void continueAfterWait(Moment now) {
+    check(waitingAt.isPresent(), "group %s is starting without a script", line.current().name());
+    int index = waitingAt.getAsInt();
+    // The earlier line may in turn be waiting for the stops of a reload.
+    boolean stopDue = !line.indexesToStop(now).isEmpty();
+    if (mustAwaitEarlierLine(index) && !stopDue && !runState.hasLostResource()) {
+      return;
+    }
+    waitingAt = OptionalInt.empty();
+    if (tryStopIfReleased()) {
+      return;
+    }
+    if (stopDue) {
+      holdBack("its haresources line has changed", "by a reload");
+    } else {
+      runState.setReason(GroupRunState.OWNED);
+      continueFrom(index);
     }
   }
 
@@ -182,6 +238,8 @@ final class GroupStarts {
       continueWithNextBatch();
     } else if (runState.target() != TargetState.WANTED) {
       holdBack();
+    } else if (mustAwaitEarlierLine(missing.getFirst())) {
+      awaitEarlierLine(missing.getFirst());
     } else if (skipUnproven
         && firstUnproven.isPresent()
         && scripts.lastStatusAt(missing.getFirst()) != ResourceStatus.RUNNING) {
@@ -320,35 +378,41 @@ final class GroupStarts {
     }
   }
 
-  /** Continues after a batch that was started or found running; after a loss, from the left. */
+  /** Continues after a batch that was started or found running. */
   private void continueWithNextBatch() {
     scripts.lastBatchResults().keySet().forEach(line::markStarted);
+    continueFrom(scripts.lastBatchResults().lastKey() + 1);
+  }
+
+  /** After a loss, the start continues from the left instead. */
+  private void continueFrom(int index) {
     if (runState.hasLostResource()) {
       runState.setResourceLost(false);
       select(List.of());
       checkStatusFrom(0);
     } else {
-      checkStatusFrom(scripts.lastBatchResults().lastKey() + 1);
+      checkStatusFrom(index);
     }
   }
 
   /** The next resource is not running and must not be started now. */
   private void holdBack() {
+    if (cancelled || runState.target() == TargetState.UNMANAGED) {
+      holdBack("it is in maintenance", "for maintenance");
+    } else {
+      holdBack("another node may run it", "while another node could run it");
+    }
+  }
+
+  private void holdBack(String cause, String pastCause) {
     line.markUnstarted(added);
     runState.setAllResourcesStarted(!added.isEmpty());
-    boolean unmanaged = cancelled || runState.target() == TargetState.UNMANAGED;
     // A status may be wrong, so it does not prove that a started resource stopped.
     if (wasRunning || line.current().resources().stream().anyMatch(line::uses)) {
-      runState.transitionTo(
-          GroupState.RUNNING,
-          (unmanaged ? "it is in maintenance" : "another node may run it")
-              + "; no further resource is started here");
+      runState.transitionTo(GroupState.RUNNING, cause + "; no further resource is started here");
     } else {
       // In the past tense, because this reason stays until the next start.
-      runState.transitionTo(
-          GroupState.STOPPED,
-          "its start was cancelled "
-              + (unmanaged ? "for maintenance" : "while another node could run it"));
+      runState.transitionTo(GroupState.STOPPED, "its start was cancelled " + pastCause);
     }
   }
 

@@ -9,6 +9,7 @@ import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.model.resource.ResourceIdentity;
 import heartbeat4j.protocol.model.status.GroupCondition;
 import heartbeat4j.protocol.model.status.Status.GroupState;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,6 +21,7 @@ public final class LocalServices {
   private final Map<GroupName, GroupRunner> runners;
   private final Regrouping regrouping;
   private final StrayChecks strayChecks;
+  private final ServiceWatch watch;
   private final ResourceRecords records;
   private final Supplier<JobId> jobIds;
 
@@ -27,11 +29,13 @@ public final class LocalServices {
       Map<GroupName, GroupRunner> runners,
       Regrouping regrouping,
       StrayChecks strayChecks,
+      ServiceWatch watch,
       ResourceRecords records,
       Supplier<JobId> jobIds) {
     this.runners = runners;
     this.regrouping = regrouping;
     this.strayChecks = strayChecks;
+    this.watch = watch;
     this.records = records;
     this.jobIds = jobIds;
   }
@@ -52,6 +56,9 @@ public final class LocalServices {
     if (condition == GroupCondition.PARTIAL && records.hasAnyStartFailed(wanted)) {
       return GroupCondition.PARTLY_FAILED;
     }
+    if (condition == GroupCondition.RUNNING && watch.hasFoundAnyDown(wanted)) {
+      return GroupCondition.PARTLY_FAILED;
+    }
     return condition;
   }
 
@@ -69,7 +76,8 @@ public final class LocalServices {
         .filter(resource::isSameAs)
         .flatMap(it -> records.of(it).stopFailure())
         .or(() -> records.startFailureOf(resource))
-        .or(() -> runner.monitors().serviceOf(resource).flatMap(MonitoredService::unresolvedCause));
+        .or(() -> runner.monitors().serviceOf(resource).flatMap(MonitoredService::unresolvedCause))
+        .or(() -> watch.failureOf(resource));
   }
 
   /**
@@ -133,12 +141,43 @@ public final class LocalServices {
     return regrouping.isInProgress() || regrouping.holdsDisabledResource();
   }
 
-  /** Launches at most one check for a stray resource; see {@link StrayChecks}. */
-  public void launchDueStrayCheck(Moment now, Set<GroupName> unmanaged) {
+  /** Launches at most one call each for {@link StrayChecks} and {@link ServiceWatch}. */
+  public void launchDueChecks(Moment now, Set<GroupName> unmanaged) {
     strayChecks.launchDue(
         now,
         (group, resource) -> !unmanaged.contains(group) && isEligibleForStrayCheck(group, resource),
         jobIds);
+    watch.launchDue(
+        now,
+        (group, resource) -> !unmanaged.contains(group) && isStartedHere(group, resource),
+        group -> !runners.get(group).isScriptRunning(),
+        jobIds);
+  }
+
+  private boolean isStartedHere(GroupName group, Resource resource) {
+    GroupRunner runner = runners.get(group);
+    return runner.state() == GroupState.RUNNING
+        && runner.isWanted()
+        && runner.isFullyStarted()
+        && runner.group().resources().contains(resource)
+        && !runner.line().isUnstarted(resource);
+  }
+
+  public boolean hasStrayCopyToStop() {
+    return strayChecks.hasCopyToStop();
+  }
+
+  /** Begins to stop the group's stray copies; returns false if it has none that may stop now. */
+  public boolean stopStrayCopies(Group line) {
+    GroupRunner runner = runners.get(line.name());
+    List<Resource> enabled = new ArrayList<>(runner.group().resources());
+    enabled.retainAll(regrouping.enabledResources(line));
+    List<Resource> copies = strayChecks.findCopiesToStop(enabled, this::isEligibleForStrayCheck);
+    if (!copies.isEmpty()) {
+      runner.stopStrayCopies(copies, it -> strayChecks.hasFoundAny(List.of(it)));
+      strayChecks.onStopBegun(copies);
+    }
+    return !copies.isEmpty();
   }
 
   /** After a reload, a resource of the line may still be running in its former group. */

@@ -47,8 +47,10 @@ public final class ResourceTable implements LocalResources {
   private final Outbox outbox;
   private final SharedResources shared;
   private final SharedRestarts sharedRestarts = new SharedRestarts(runners);
+  private final LineOrder lineOrder = new LineOrder(runners);
   private final AbortableCalls calls;
   private final StrayChecks strayChecks;
+  private final ServiceWatch watch;
   private final ResourceRecords records;
   private Predicate<GroupName> isolatedGroups = _ -> false;
   private BuiltInAddresses builtIn = BuiltInAddresses.NONE;
@@ -70,6 +72,7 @@ public final class ResourceTable implements LocalResources {
     this.calls = new AbortableCalls(outbox);
     this.shared = new SharedResources(runners, records, sharedRestarts, calls::launch, outbox);
     this.strayChecks = new StrayChecks(outbox, calls);
+    this.watch = new ServiceWatch(outbox, calls, records);
     this.regrouping = new Regrouping(policy, runners, exclusion, records);
     for (Group group : leftRunning) {
       addRunner(group, /* leftRunning= */ true);
@@ -117,7 +120,9 @@ public final class ResourceTable implements LocalResources {
         .forEach(group -> addRunner(group, /* leftRunning= */ false));
     records.setLines(policy.get().groups(), policy.get().limits());
     regrouping.onPolicyChanged();
+    lineOrder.onPolicyChanged(policy.get());
     strayChecks.updateTargets(policy.get());
+    watch.updateTargets(policy.get());
   }
 
   /** Runs each of these lines only up to that resource. Call before {@link #setTargetStates}. */
@@ -228,6 +233,11 @@ public final class ResourceTable implements LocalResources {
     }
   }
 
+  /** See {@link LineOrder#update}. Call after {@link #setTargetStates}. */
+  public void updateLineOrder(Predicate<GroupName> expected) {
+    lineOrder.update(policy.get().moves(), expected);
+  }
+
   /**
    * Finds the removed groups whose resources a peer may run. Such a group finishes its start before
    * the resources move to their new lines, but has no claim that could hold the start back.
@@ -292,6 +302,7 @@ public final class ResourceTable implements LocalResources {
     lastJob = previous.lastJob;
     calls.continueFrom(previous.calls);
     strayChecks.continueFrom(previous.strayChecks);
+    watch.continueFrom(previous.watch);
     records.continueFrom(previous.records);
   }
 
@@ -420,6 +431,8 @@ public final class ResourceTable implements LocalResources {
     check(job.number() <= lastJob, "job %d was never started", job.number());
     if (strayChecks.isRunning(job)) {
       strayChecks.onCheckFinished(now, result);
+    } else if (watch.isRunning(job)) {
+      watch.onCheckFinished(now, result);
     }
     calls.onJobFinished(job);
     if (jobs.containsKey(job)) {
@@ -441,6 +454,7 @@ public final class ResourceTable implements LocalResources {
         && !end.refused()
         && (end.result().succeeded() || !runners.get(call.group()).wasScriptAborted())) {
       strayChecks.recordIfSeenStopped(call, end.result());
+      watch.recordCall(call, end.result());
       if (call.verb() == Verb.START) {
         records.recordStartOutcome(call.resource(), end.result());
       } else if (call.verb() == Verb.STATUS && StatusText.reportsRunning(end.result())) {
@@ -451,7 +465,7 @@ public final class ResourceTable implements LocalResources {
 
   /** The state of the groups as the status needs it. */
   public LocalServices localServices() {
-    return new LocalServices(runners, regrouping, strayChecks, records, this::allocateJobId);
+    return new LocalServices(runners, regrouping, strayChecks, watch, records, this::allocateJobId);
   }
 
   private void finishSkippedStops(Moment now) {

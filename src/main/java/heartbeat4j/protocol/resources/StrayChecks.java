@@ -29,17 +29,17 @@ import java.util.function.Supplier;
 /**
  * Checks now and then that the storage and the monitored resources of stopped groups do not run on
  * this node, like Pacemaker's monitor for the stopped role. Other services are checked only for a
- * while after a daemon start or a reload. It only reports. One check runs at a time, and it is
- * aborted as soon as a group that uses the resource needs a script.
+ * while after a daemon start or a reload. One check runs at a time, and it is aborted as soon as a
+ * group that uses the resource needs a script.
  */
 final class StrayChecks {
   /** The shortest time between two checks of a resource that was found stopped. */
   private static final Duration INTERVAL_MIN = Duration.ofSeconds(30);
 
   /** A hanging script may be unkillable, so frequent calls would accumulate processes. */
-  private static final Duration INTERVAL_AFTER_TIMEOUT = Duration.ofMinutes(10);
+  static final Duration INTERVAL_AFTER_TIMEOUT = Duration.ofMinutes(10);
 
-  /** The interval of a resource without a monitor. */
+  /** The interval of a resource without a monitor, and the longest wait for a first check. */
   private static final Duration UNMONITORED_INTERVAL = Duration.ofSeconds(5);
 
   /**
@@ -96,6 +96,12 @@ final class StrayChecks {
 
   private final Set<Resource> strays = new LinkedHashSet<>();
 
+  /**
+   * The copies that were stopped, and not reported stopped since. They are not stopped again,
+   * because the status may be wrong, or something else may keep starting them.
+   */
+  private final Set<Resource> stopAttempted = new LinkedHashSet<>();
+
   private Optional<Action.RunScript> running = Optional.empty();
 
   StrayChecks(Outbox outbox, AbortableCalls calls) {
@@ -110,6 +116,7 @@ final class StrayChecks {
     }
     canReportStopped.retainAll(targets.keySet());
     strays.retainAll(targets.keySet());
+    stopAttempted.retainAll(targets.keySet());
   }
 
   private void addTargets(Policy policy) {
@@ -151,6 +158,7 @@ final class StrayChecks {
   void continueFrom(StrayChecks previous) {
     running = previous.running;
     canReportStopped.addAll(previous.canReportStopped);
+    stopAttempted.addAll(previous.stopAttempted);
     strays.addAll(previous.strays);
     strays.retainAll(targets.keySet());
   }
@@ -168,13 +176,13 @@ final class StrayChecks {
         target.due = Moment.NEVER;
         strays.remove(target.resource);
       } else if (target.due.equals(Moment.NEVER)) {
-        target.due = now.plus(target.interval());
+        target.due = now.plus(Durations.shorter(target.interval(), UNMONITORED_INTERVAL));
       } else if (now.hasReached(target.due)
           && (next.isEmpty() || target.due.compareTo(next.get().due) < 0)) {
         next = Optional.of(target);
       }
     }
-    if (!calls.isAnyAbortableRunning() && next.isPresent()) {
+    if (next.isPresent() && calls.mayLaunchAbortable(Action.RunScript.Purpose.STRAY_CHECK)) {
       running =
           Optional.of(
               new Action.RunScript(
@@ -201,10 +209,13 @@ final class StrayChecks {
    * always can.
    */
   void recordIfSeenStopped(Action.RunScript call, ScriptResult result) {
-    if (call.verb() == Verb.STATUS
-        && targets.containsKey(call.resource())
-        && (ResourceStatus.of(call.resource(), result) == ResourceStatus.STOPPED
-            || result.output().contains(StatusText.CONFIRMED_BY_SYSTEMD))) {
+    if (call.verb() != Verb.STATUS || !targets.containsKey(call.resource())) {
+      return;
+    }
+    if (ResourceStatus.of(call.resource(), result) == ResourceStatus.STOPPED) {
+      stopAttempted.remove(call.resource());
+      canReportStopped.add(call.resource());
+    } else if (result.output().contains(StatusText.CONFIRMED_BY_SYSTEMD)) {
       canReportStopped.add(call.resource());
     }
   }
@@ -236,7 +247,9 @@ final class StrayChecks {
       outbox.logDecision(
           Notice.Level.CRIT,
           "%s is running on this node outside the cluster's control".formatted(resource),
-          "group %s is not started here; stop the resource manually".formatted(target.group));
+          stopAttempted.contains(resource)
+              ? "its stop has had no lasting effect; stop the resource manually"
+              : "group %s is not started here".formatted(target.group));
     } else if (status == ResourceStatus.STOPPED && strays.remove(resource)) {
       outbox.logDecision(
           Notice.Level.INFO,
@@ -264,8 +277,35 @@ final class StrayChecks {
     return !strays.isEmpty() && resources.stream().anyMatch(strays::contains);
   }
 
+  boolean hasCopyToStop() {
+    return !stopAttempted.containsAll(strays);
+  }
+
+  /**
+   * Returns the resources of the line that must stop: the leftmost new copy, and the services and
+   * disks that may run on top of it. The rules of replication decide about a database server.
+   *
+   * @param eligible as for {@link #launchDue}
+   */
+  List<Resource> findCopiesToStop(List<Resource> line, BiPredicate<GroupName, Resource> eligible) {
+    return line.stream()
+        .filter(it -> targets.containsKey(it) && !it.isDatabase())
+        .filter(it -> targets.get(it).users.stream().allMatch(user -> eligible.test(user, it)))
+        .dropWhile(it -> !strays.contains(it) || stopAttempted.contains(it))
+        .filter(it -> strays.contains(it) || ResourceIdentity.isDependency(it))
+        .toList();
+  }
+
+  /** The group's state shows the stop, and a check soon afterwards shows its effect. */
+  void onStopBegun(List<Resource> copies) {
+    copies.stream().filter(strays::contains).forEach(stopAttempted::add);
+    copies.forEach(strays::remove);
+    copies.forEach(it -> targets.get(it).due = Moment.NEVER);
+  }
+
   /** An operator states that the resources do not run; the next check may find them again. */
   void clearStrays(List<Resource> resources) {
     resources.forEach(strays::remove);
+    resources.forEach(stopAttempted::remove);
   }
 }

@@ -106,7 +106,7 @@ final class ChangeTrial {
         && ResourceIdentity.isService(resource)
         && check.unmonitorable.isEmpty()) {
       coordinator.print(
-          "warning: %1$s has no monitor, so a crash would go unnoticed; add to ha.cf: monitor %1$s"
+          "warning: %1$s has no monitor, so it stays down after a crash; add to ha.cf: monitor %1$s"
               .formatted(ConfigText.printable(added.resource())));
     }
   }

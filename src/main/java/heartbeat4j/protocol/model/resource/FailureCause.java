@@ -12,7 +12,9 @@ public record FailureCause(Kind kind, int code) {
     MONITOR,
     START,
     STOP,
-    STRAY_CHECK
+    STRAY_CHECK,
+    /** The check of a resource without a monitor. */
+    WATCH
   }
 
   /** Heartbeats carry these names: add, but never rename. */
@@ -36,7 +38,9 @@ public record FailureCause(Kind kind, int code) {
     STOP_TIMEOUT(Operation.STOP, "stop timed out"),
     STOP_NOT_RUN(Operation.STOP, "stop could not be run"),
     STOP_BUSY(Operation.STOP, "stop found the device in use"),
-    STRAY(Operation.STRAY_CHECK, "stray copy");
+    STRAY(Operation.STRAY_CHECK, "stray copy"),
+    WATCH_NOT_RUNNING(Operation.WATCH, "not running"),
+    WATCH_EXIT(Operation.WATCH, "status failed with exit code");
 
     private final Operation operation;
     private final String phrase;
@@ -78,6 +82,12 @@ public record FailureCause(Kind kind, int code) {
     return result.timedOut()
         ? new FailureCause(Kind.STATUS_TIMEOUT)
         : new FailureCause(Kind.STATUS_EXIT, result.exitCode());
+  }
+
+  public static FailureCause ofWatch(ResourceStatus status, ScriptResult result) {
+    return status == ResourceStatus.STOPPED
+        ? new FailureCause(Kind.WATCH_NOT_RUNNING)
+        : new FailureCause(Kind.WATCH_EXIT, result.exitCode());
   }
 
   public static FailureCause ofApplicationCheck(ScriptResult result) {

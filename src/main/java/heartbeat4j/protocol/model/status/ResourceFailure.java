@@ -29,6 +29,9 @@ public record ResourceFailure(
           new NextStep("stop " + target + " manually; the cluster notices that within a minute");
       case STRAY_CHECK ->
           new NextStep("stop " + target + " manually, disable it at boot, and check the data");
+      case WATCH ->
+          new NextStep(
+              "start " + target + " manually, or add its monitor to ha.cf and run", "ha apply");
     };
   }
 }

@@ -317,7 +317,10 @@ public record StatusProblem(
         "group %s is in maintenance",
         "when the work is done, run `ha maintenance --off %s`, or omit the group if the"
             + " whole cluster is in maintenance"),
-    /** Critical. The cluster does not stop it. Disable it at boot too. */
+    /**
+     * Critical. The cluster leaves it running if no other node owns the group, or if a stop had no
+     * effect.
+     */
     STRAY_RESOURCE(
         SubjectType.GROUP,
         "a resource of group %s runs outside the cluster's control",

@@ -46,13 +46,20 @@ public sealed interface Action {
       RECLAIM,
       /** The periodic check of a resource that runs on this node. */
       MONITOR,
+      /** The same for a resource without a monitor. It changes no state. */
+      WATCH,
       /**
        * The URL or command of a monitor, which runs instead of the script. Its result says whether
        * the service works, never whether it is stopped.
        */
       APPLICATION_CHECK,
       /** The periodic check that a resource does not run on this node. It changes no state. */
-      STRAY_CHECK
+      STRAY_CHECK;
+
+      /** Whether the resource's own script is to confirm that it still works. */
+      public boolean expectsRunning() {
+        return this == MONITOR || this == WATCH;
+      }
     }
 
     public RunScript(JobId job, GroupName group, Resource resource, Verb verb, Duration limit) {

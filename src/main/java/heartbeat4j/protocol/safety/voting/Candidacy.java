@@ -104,6 +104,30 @@ public final class Candidacy {
     applyTransition(now, Transition.FIND);
   }
 
+  /**
+   * Stops the copies that something else has started here while a peer owns the bundle. The peers
+   * learn of that stop like of any other, so no node takes over before it has succeeded.
+   *
+   * @return whether a stop has begun
+   */
+  public boolean stopStrayCopies(Moment now) {
+    if (stance().mayBeRunning()
+        || !electorate.anyPeerMatches(
+            it -> it.isLiveMember() && reportsStance(now, it, Stance.OWNING))
+        || voting.adminRules().isPinnedByMaintenance(claim)) {
+      return false;
+    }
+    boolean stopping = false;
+    for (Group line : bundle().groups()) {
+      stopping |= resources.localServices().stopStrayCopies(line);
+    }
+    if (stopping) {
+      onFoundRunning(now);
+      releaseWithoutHandover(now, OwnershipReason.CONFLICT, "another node owns it");
+    }
+    return stopping;
+  }
+
   /** Enters the stance FOUND if a changed haresources has moved running groups into this bundle. */
   void markFoundIfRegrouped(Moment now) {
     if ((stance() == Stance.IDLE || stance() == Stance.ASKING)
@@ -608,6 +632,24 @@ public final class Candidacy {
             && !electorate.anyPeerMatches(PeerOwnershipState::isLiveMember)
             && !electorate.reliesOnFencing();
     return withdrawn ? Stance.UNFIT : stance();
+  }
+
+  /** Whether this node is to start the group: it holds the bundle, or may yet acquire it. */
+  boolean expectsToRun(Moment now, GroupName group) {
+    boolean mayOwn =
+        switch (stance()) {
+          case OWNING, FOUND -> true;
+          case IDLE, ASKING -> !isOwnedByLivePeer(now) && isEligible(now);
+          case RELEASING, UNFIT -> false;
+        };
+    return mayOwn
+        && !bundle().isNodeExcludedFromGroup(electorate.self(), group)
+        && voting.adminRules().restrictTargetState(group, TargetState.WANTED) == TargetState.WANTED;
+  }
+
+  private boolean isOwnedByLivePeer(Moment now) {
+    return electorate.anyPeerMatches(
+        it -> it.isLiveMember() && it.stance(now, name()) == Stance.OWNING);
   }
 
   TargetState targetState(GroupName group, boolean mayStart) {

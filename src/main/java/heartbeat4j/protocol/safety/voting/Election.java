@@ -143,6 +143,8 @@ public final class Election {
         unrestricted ? ready : ready.and(resources::hasStartedAllSinceAcquired);
     resources.setTargetStates(
         group -> candidacies.find(group).orElseThrow().targetState(group, allowed.test(group)));
+    resources.updateLineOrder(
+        group -> candidacies.find(group).orElseThrow().expectsToRun(now, group));
   }
 
   private void reportVoteForPeer(Moment now, Candidacy candidacy) {
