@@ -74,6 +74,7 @@ final class DaemonComponents implements LinkListener {
   private static final Duration HOOK_TIMEOUT = Duration.ofMinutes(5);
 
   private final DaemonContext context;
+  private final List<InetAddress> storedPeerAddresses;
   private final SystemdNotifier systemd;
   private final Counters counters = new Counters();
   private final ScriptRunner runner;
@@ -135,6 +136,8 @@ final class DaemonComponents implements LinkListener {
         new DirectorManager(context, markers, runDirectory, context.options().paths().state());
     replication = new ReplicationManager(new RealReplicationHost(context), context.configuration());
     silentPeers = new SilentPeerDiagnosis(context);
+    storedPeerAddresses =
+        UnresolvedLinks.readStoredPeerAddresses(context, context.options().paths().state());
     links = createLinks(context.configuration());
     linkExpectations = new LinkExpectations(context, this::links);
     serialLinks = new SerialLinks(context, this::onPacketDropped);
@@ -170,6 +173,7 @@ final class DaemonComponents implements LinkListener {
   LinkSet createLinks(Configuration changed) {
     return new LinkSet(
         ConfigMapper.udpMedia(changed),
+        storedPeerAddresses,
         new LinkDevices(context::isVirtualIp),
         this,
         () -> context.now().nanos());

@@ -35,7 +35,12 @@ final class LinkProbe {
       }
     }
     try (LinkSet links =
-        new LinkSet(media, new LinkDevices(floating::contains), new Printer(), System::nanoTime)) {
+        new LinkSet(
+            media,
+            List.of(),
+            new LinkDevices(floating::contains),
+            new Printer(),
+            System::nanoTime)) {
       links.start();
       print("started");
       BufferedReader in =

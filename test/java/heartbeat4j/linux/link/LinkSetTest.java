@@ -108,7 +108,7 @@ class LinkSetTest {
   }
 
   private LinkSet links(Devices devices, Medium... media) {
-    return new LinkSet(List.of(media), devices, recorder, () -> 42);
+    return new LinkSet(List.of(media), List.of(), devices, recorder, () -> 42);
   }
 
   private static int freePort() throws IOException {
@@ -121,6 +121,37 @@ class LinkSetTest {
     T next = queue.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     assertTrue(next != null, "nothing came");
     return next;
+  }
+
+  /** The name is malformed, so that no name server is asked. */
+  @Test
+  void linkWithAnUnresolvedNameSendsToTheStoredAddressesInItsSubnet() throws Exception {
+    InetAddress peer = InetAddress.ofLiteral(PEER);
+    List<InetAddress> stored =
+        List.of(InetAddress.ofLiteral("192.0.2.1"), InetAddress.ofLiteral("::1"), peer);
+    List<Medium> media = List.of(new Medium.Ucast("lo", "[bob", freePort()));
+    try (LinkSet links = new LinkSet(media, stored, UNBOUND, recorder, () -> 42)) {
+      links.start();
+      Link link = links.links().getFirst();
+      assertEquals(List.of(peer), link.endpoint().targets());
+
+      links.send(new byte[] {1});
+
+      assertArrayEquals(new byte[] {1}, await(recorder.packets).bytes());
+      assertTrue(link.awaitsPeerName(), "silence at a stored address proves nothing");
+    }
+  }
+
+  @Test
+  void linkWithNumericAddressesIgnoresTheStoredOnes() throws Exception {
+    List<InetAddress> stored = List.of(InetAddress.ofLiteral("127.0.0.78"));
+    List<Medium> media = List.of(new Medium.Ucast("lo", PEER, freePort()));
+    try (LinkSet links = new LinkSet(media, stored, UNBOUND, recorder, () -> 42)) {
+      links.start();
+
+      assertEquals(
+          List.of(InetAddress.ofLiteral(PEER)), links.links().getFirst().endpoint().targets());
+    }
   }
 
   @Test

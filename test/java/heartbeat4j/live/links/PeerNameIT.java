@@ -35,6 +35,23 @@ class PeerNameIT {
     }
   }
 
+  @Test
+  void pairThatBootsWithoutItsNamesUsesTheStoredAddresses() {
+    try (Cluster cluster = Cluster.build(Pair.BOTH_HEARTBEAT4J, "off", 1)) {
+      List<LabHost> hosts = List.of(cluster.primary, cluster.secondary);
+      for (LabHost host : hosts) {
+        LabHost peer = host == cluster.primary ? cluster.secondary : cluster.primary;
+        host.write("etc/nsswitch.conf", "rw-r--r--", "hosts: files\n");
+        host.write("etc/hosts", "rw-r--r--", "");
+        host.write(
+            "lib/peer_profiles", "rw-------", peer.name() + " none " + peer.address() + "\n");
+        host.write("ha.d/ha.cf", "rw-r--r--", Cluster.config("off", "ucast eth0 peer.test"));
+      }
+
+      cluster.startAndAwaitGroups();
+    }
+  }
+
   /** Only the link sets this type of service; the probes for a silent peer do not. */
   private static void awaitPacket(Cluster cluster, String hosts, int port) {
     String filter = hosts + " and ip[1] = 0x10 and udp dst port " + port;

@@ -78,10 +78,15 @@ public final class Link {
   private volatile boolean notified;
 
   /** The media share interface, port and kind. Only ucast has several, which share the sockets. */
-  Link(List<? extends Medium> media, Devices devices, LinkListener listener, LongSupplier clock) {
+  Link(
+      List<? extends Medium> media,
+      List<InetAddress> storedPeers,
+      Devices devices,
+      LinkListener listener,
+      LongSupplier clock) {
     this.media = List.copyOf(media);
     this.medium = media.getFirst();
-    this.routing = new Routing(media, devices);
+    this.routing = new Routing(media, storedPeers, devices);
     this.endpoint = LinkEndpoint.withoutAddress(medium.interfaceName());
     this.devices = devices;
     this.listener = listener;
@@ -114,7 +119,9 @@ public final class Link {
     return sockets != null && device.carrier();
   }
 
-  /** Whether it has no destination, because a host name has not resolved. */
+  /**
+   * Whether it has only stored addresses to send to, or none, because a host name has not resolved.
+   */
   public boolean awaitsPeerName() {
     return awaitsPeerName;
   }
@@ -213,7 +220,7 @@ public final class Link {
       Routing.View view = routing.resolveCurrentRoute();
       endpoint = routing.endpointOf(view);
       device = view.device();
-      awaitsPeerName = view.route().destinations().isEmpty() && routing.hasUnresolvedName();
+      awaitsPeerName = view.awaitsPeerName();
       LinkSockets current = sockets;
       if (current == null
           || !current.areOpen()

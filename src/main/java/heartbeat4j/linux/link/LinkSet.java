@@ -23,14 +23,23 @@ public final class LinkSet implements AutoCloseable {
    * Creates the links without opening them.
    *
    * @param media in the order of ha.cf; a line given twice counts once
+   * @param storedPeers further destinations of a unicast link while one of its names is unresolved
    * @param clock the time for {@link Datagram#arrivedNanos}
    */
-  public LinkSet(List<Medium> media, Devices devices, LinkListener listener, LongSupplier clock) {
+  public LinkSet(
+      List<Medium> media,
+      List<InetAddress> storedPeers,
+      Devices devices,
+      LinkListener listener,
+      LongSupplier clock) {
     Map<List<Object>, List<Medium>> grouped = new LinkedHashMap<>();
     for (Medium medium : new LinkedHashSet<>(media)) {
       grouped.computeIfAbsent(socketSharingKey(medium), _ -> new ArrayList<>()).add(medium);
     }
-    links = grouped.values().stream().map(m -> new Link(m, devices, listener, clock)).toList();
+    links =
+        grouped.values().stream()
+            .map(m -> new Link(m, storedPeers, devices, listener, clock))
+            .toList();
   }
 
   /** Media with the same key share sockets; separate sockets would each miss packets. */

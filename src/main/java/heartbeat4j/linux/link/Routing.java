@@ -22,8 +22,13 @@ final class Routing {
    * The result of one inspection.
    *
    * @param partialFailure why the link works only in part
+   * @param awaitsPeerName ha.cf gives it no destination yet; a stored address may be outdated
    */
-  record View(Device device, LinkDestinations route, Optional<LinkFailure> partialFailure) {}
+  record View(
+      Device device,
+      LinkDestinations route,
+      Optional<LinkFailure> partialFailure,
+      boolean awaitsPeerName) {}
 
   private record Peer(Medium.Ucast medium, HostLookup lookup) {}
 
@@ -31,9 +36,11 @@ final class Routing {
   private final Devices devices;
   private final SourceAddressSelector sources;
   private final List<Peer> peers;
+  private final List<InetAddress> storedPeers;
 
   /** For ucast all peers of one interface and port; for the others the one medium. */
-  Routing(List<? extends Medium> media, Devices devices) {
+  Routing(List<? extends Medium> media, List<InetAddress> storedPeers, Devices devices) {
+    this.storedPeers = storedPeers;
     medium = media.getFirst();
     this.devices = devices;
     sources = new SourceAddressSelector(devices, medium.family());
@@ -58,7 +65,7 @@ final class Routing {
     return peers.stream().anyMatch(peer -> !peer.lookup().isLiteral());
   }
 
-  boolean hasUnresolvedName() {
+  private boolean hasUnresolvedName() {
     return peers.stream()
         .anyMatch(it -> !(it.lookup().latestAnswer() instanceof HostLookup.Answer.Found));
   }
@@ -78,7 +85,10 @@ final class Routing {
     return device.carrier()
         ? view
         : new View(
-            device, view.route(), Optional.of(LinkFailures.interfaceDown(medium.interfaceName())));
+            device,
+            view.route(),
+            Optional.of(LinkFailures.interfaceDown(medium.interfaceName())),
+            view.awaitsPeerName());
   }
 
   private Device requireDeviceWithAddress() throws IOException {
@@ -124,13 +134,15 @@ final class Routing {
 
   private static View routeToDestination(Device device, LinkDestinations.Destination destination) {
     LinkDestinations route = new LinkDestinations(device.index(), List.of(destination));
-    return new View(device, route, Optional.empty());
+    return new View(device, route, Optional.empty(), /* awaitsPeerName= */ false);
   }
 
   private View routeToUnicastPeers(Device device) throws SocketException {
     Set<InetAddress> own = new LinkedHashSet<>();
     List<InetSocketAddress> targets = new ArrayList<>();
     Optional<LinkFailure> partialFailure = Optional.empty();
+    // Before the answers are read, because a lookup may end in between.
+    boolean unresolved = hasUnresolvedName();
     for (Peer peer : peers) {
       switch (peer.lookup().latestAnswer()) {
         case HostLookup.Answer.Found(InetAddress address) -> {
@@ -145,9 +157,29 @@ final class Routing {
             partialFailure = Optional.of(unknownHostFailure(peer.medium(), reason));
       }
     }
+    boolean awaitsPeerName = unresolved && targets.isEmpty();
+    if (unresolved) {
+      storedPeersOf(device).stream()
+          .map(it -> new InetSocketAddress(it, medium.port()))
+          .filter(it -> !targets.contains(it))
+          .forEach(targets::add);
+    }
     List<LinkDestinations.Destination> destinations =
         targets.stream().map(to -> destinationWithSource(device, to, own)).toList();
-    return new View(device, new LinkDestinations(device.index(), destinations), partialFailure);
+    return new View(
+        device, new LinkDestinations(device.index(), destinations), partialFailure, awaitsPeerName);
+  }
+
+  /** The addresses are stored without their link. If none is in its subnets, it may be routed. */
+  private List<InetAddress> storedPeersOf(Device device) {
+    int bytes = device.addresses().getFirst().address().getAddress().length;
+    List<InetAddress> all =
+        storedPeers.stream().filter(it -> it.getAddress().length == bytes).toList();
+    List<InetAddress> neighbours =
+        all.stream()
+            .filter(it -> device.addresses().stream().anyMatch(own -> own.subnetContains(it)))
+            .toList();
+    return neighbours.isEmpty() ? all : neighbours;
   }
 
   // All nodes share one ha.cf that names every node, so this node's address is among the peers.
