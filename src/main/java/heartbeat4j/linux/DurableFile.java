@@ -14,19 +14,29 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Collection;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Replaces a small file atomically: a power failure leaves either the old or the new content. */
 public final class DurableFile {
+  public static final String PRIVATE_MODE = "rw-------";
+
   private DurableFile() {}
 
   /** Returns after both the content and the directory entry are on disk. */
   public static void replace(Path file, byte[] content) throws IOException {
+    // Mode 0644 regardless of the umask, as in Heartbeat. A group's name may have a password.
+    boolean secret = Passwords.occurIn(new String(content, StandardCharsets.ISO_8859_1));
+    replace(file, content, secret ? PRIVATE_MODE : "rw-r--r--");
+  }
+
+  /** As {@link #replace(Path, byte[])}, with a mode such as {@link #PRIVATE_MODE}. */
+  public static void replace(Path file, byte[] content, String mode) throws IOException {
     Path directory = Objects.requireNonNull(file.toAbsolutePath().getParent());
     Files.createDirectories(directory);
     Path temporary = temporaryPath(file);
     try {
-      writeAndSync(temporary, content);
+      writeAndSync(temporary, content, mode);
       Files.move(
           temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     } catch (IOException e) {
@@ -44,18 +54,18 @@ public final class DurableFile {
     replace(file, text.getBytes(StandardCharsets.UTF_8));
   }
 
-  private static void writeAndSync(Path temporary, byte[] content) throws IOException {
+  private static void writeAndSync(Path temporary, byte[] content, String mode) throws IOException {
     Files.deleteIfExists(temporary);
     try (FileChannel channel =
-        FileChannel.open(temporary, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+        FileChannel.open(
+            temporary,
+            Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(mode)))) {
       ByteBuffer bytes = ByteBuffer.wrap(content);
       while (bytes.hasRemaining()) {
         channel.write(bytes);
       }
-      // Mode 0644 regardless of the umask, as in Heartbeat. A group's name may have a password.
-      boolean secret = Passwords.occurIn(new String(content, StandardCharsets.ISO_8859_1));
-      Files.setPosixFilePermissions(
-          temporary, PosixFilePermissions.fromString(secret ? "rw-------" : "rw-r--r--"));
+      Files.setPosixFilePermissions(temporary, PosixFilePermissions.fromString(mode));
       channel.force(true);
     }
   }

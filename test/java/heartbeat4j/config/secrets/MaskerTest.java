@@ -119,11 +119,22 @@ class MaskerTest {
     assertEquals(List.of(), leaks);
   }
 
+  @Test
+  void portOfAStonithDeviceIsNoSecret() {
+    String file =
+        "stonith_host * apcmastersnmp 192.0.2.7 161 Zq7x\nstonith_host * wti_nps bob 4711";
+    masker.learn(ConfigFormat.HA_CF, file);
+
+    assertEquals(file.replaceAll("Zq7x|4711", "***"), masker.maskFile(ConfigFormat.HA_CF, file));
+    assertEquals("port 161", masker.mask("port 161"));
+  }
+
   @ParameterizedTest
   @ValueSource(
       strings = {
         "HA_CF node alice bob\nucast eth0 192.0.2.6\ndeadtme 10\napiauth dopd uid=hacluster\n",
         "HA_CF fence_agent bob fence_ipmilan ip=bmc.example.org lanplus=1 username=ADMIN",
+        "HA_CF fence_agent bob fence_apc_snmp ip=192.0.2.7 ipport=161 port=4",
         "HA_CF monitor nginx url=http://localhost/health interval=500ms grace=1m",
         "HA_CF monitor postgresql command=\"pg_isready -q\" user=postgres fall=3",
         "HA_CF track_script web fall=3 user=nobody \"curl -fs http://localhost/health\"",

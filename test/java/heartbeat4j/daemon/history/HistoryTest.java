@@ -350,6 +350,20 @@ class HistoryTest {
     assertEquals(removed, ResourceLabels.labelResolver(List.of(other, guess)).apply(removed));
   }
 
+  /** Another user gets the resources with their passwords masked, and the tags. */
+  @Test
+  void aTagDoesNotDependOnALabelledPassword() {
+    List<String> tags =
+        Stream.of("Db::password=hunter2", "Db::password=***")
+            .map(it -> {
+              Group line = Group.parse(new GroupName(it), "alice " + it).orElseThrow();
+              return ResourceLabels.hashSuffixLabeler(List.of(line)).apply(it);
+            })
+            .toList();
+
+    assertEquals(tags.getFirst(), tags.getLast());
+  }
+
   @Test
   void anErrorInRecordingOrInAListenerIsLoggedOnceAndStopsNothing() throws InterruptedException {
     History history = history(directory);

@@ -1,13 +1,13 @@
 package heartbeat4j.config.model;
 
 import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.Passwords;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** The kind of fence device that ha.cf configures. */
@@ -77,22 +77,14 @@ public sealed interface FenceMethod {
 
   /** The path of a fence agent, and its options for one node. */
   record AgentCall(String agent, Map<String, String> options) {
-    private static final Pattern SECRET =
-        Pattern.compile("(?!.*(script|file|path)$).*(pass|secret|token|key|community).*");
-
     public AgentCall {
       options = Collections.unmodifiableMap(new LinkedHashMap<>(options));
-    }
-
-    /** Whether an option with this lower-case name holds a secret. */
-    public static boolean isSecretOption(String name) {
-      return SECRET.matcher(name).matches();
     }
 
     /** The values that must not be logged. */
     public List<String> secrets() {
       return options.entrySet().stream()
-          .filter(it -> isSecretOption(it.getKey()) && !it.getValue().isEmpty())
+          .filter(it -> Passwords.isLabel(it.getKey()) && !it.getValue().isEmpty())
           .map(Map.Entry::getValue)
           .toList();
     }

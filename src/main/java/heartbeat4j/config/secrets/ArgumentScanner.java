@@ -115,14 +115,24 @@ final class ArgumentScanner {
 
   /** The position of a password differs between devices, and it may be as simple as "admin". */
   void scanStonithParameters(Span parameters) {
-    for (Span word : parameters.words()) {
+    List<Span> words = parameters.words();
+    for (int i = 0; i < words.size(); i++) {
+      Span word = words.get(i);
       Matcher assignment = word.matcher(ASSIGNMENT);
       if (assignment.matches() && isKnownName(assignment.group(1))) {
         scanArgument(word);
-      } else if (!publicWords.isHostOrPath(word.text())) {
+      } else if (!publicWords.isHostOrPath(word.text()) && !isPort(words, i)) {
         markSecret(word);
       }
     }
+  }
+
+  /** As in HOST PORT COMMUNITY. A number at the end may be the password of HOST PASSWORD. */
+  private boolean isPort(List<Span> words, int index) {
+    return index > 0
+        && index < words.size() - 1
+        && words.get(index).text().matches("\\d{1,5}")
+        && publicWords.isHostOrPath(words.get(index - 1).text());
   }
 
   private static boolean isKnownName(String name) {

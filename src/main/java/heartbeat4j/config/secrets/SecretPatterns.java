@@ -2,11 +2,10 @@ package heartbeat4j.config.secrets;
 
 import heartbeat4j.config.model.AgentAdapter;
 import heartbeat4j.config.model.ConfigText;
-import heartbeat4j.config.model.FenceMethod.AgentCall;
+import heartbeat4j.protocol.model.Passwords;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -20,10 +19,6 @@ enum SecretPatterns {
       "\"(?![,}\\]]|; )(?:[^\"\\\\]|\\\\.)*+\"|'[^'\"]*+'|\\\\\"[^\"]*\\\\\"|"
           + "(?:[^\\s\"\\\\]|\\\\.|(?<=\\w)\"(?=\\w))++",
       "(?:[^\\s\"\\\\]|\\\\[^\"]|\"(?=[\\w=]))++");
-
-  private static final Pattern OTHER_SECRET_NAME =
-      Pattern.compile(".*(?:pwd?|psk|auth|credentials?|cookie|signature)|sig|pin");
-  private static final Set<String> ORDINARY_NAMES = Set.of("passive", "authkeys", "apiauth");
 
   /** Fewer names count before a colon or a space than before "=", because sentences have them. */
   private static final String LABEL = "(?:password|passwd|passphrase|secret|token|api[_-]?key)";
@@ -69,9 +64,7 @@ enum SecretPatterns {
   }
 
   static boolean isSecretName(String name) {
-    String lower = ConfigText.lowerCase(name).replace("ocf_reskey_", "");
-    return !ORDINARY_NAMES.contains(lower)
-        && (AgentCall.isSecretOption(lower) || OTHER_SECRET_NAME.matcher(lower).matches());
+    return Passwords.mayBeLabel(ConfigText.lowerCase(name).replace("ocf_reskey_", ""));
   }
 
   /** Values after a name such as "password", in an HTTP header, or in the login of a URL. */

@@ -1,5 +1,6 @@
 package heartbeat4j.daemon.history;
 
+import heartbeat4j.protocol.model.Passwords;
 import heartbeat4j.protocol.model.resource.AddressArgument;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.Resource;
@@ -42,20 +43,22 @@ public final class ResourceLabels {
 
   /**
    * Adds a tag that keeps resources with the same script distinct. For a configured resource it is
-   * salted with all resources, so only a reader who knows the whole of haresources can compute it,
-   * as with the checksum in every heartbeat. Other tags are salted at random, so that nobody can
-   * test a guess at a former password.
+   * salted with all resources, so only a reader who knows the whole of haresources can compute it.
+   * Labelled passwords are left out, because any user may read the rest. Other tags are salted at
+   * random, so that nobody can test a guess at a former password.
    */
   static UnaryOperator<String> hashSuffixLabeler(List<Group> groups) {
-    SortedSet<String> configured = resourceTexts(groups);
+    SortedSet<String> configured = new TreeSet<>();
+    resourceTexts(groups).forEach(it -> configured.add(Passwords.mask(it)));
     byte[] shared = saltedSha256(new byte[0], String.join(" ", configured));
     return text -> {
       String plain = labelWithoutArguments(text);
       if (plain.equals(text)) {
         return text;
       }
-      byte[] salt = configured.contains(text) ? shared : RandomSalt.BYTES;
-      return plain + "#" + HexFormat.of().formatHex(saltedSha256(salt, text), 0, TAG_BYTES);
+      String masked = Passwords.mask(text);
+      byte[] salt = configured.contains(masked) ? shared : RandomSalt.BYTES;
+      return plain + "#" + HexFormat.of().formatHex(saltedSha256(salt, masked), 0, TAG_BYTES);
     };
   }
 

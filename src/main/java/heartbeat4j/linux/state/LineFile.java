@@ -28,9 +28,9 @@ record LineFile(Path path, Consumer<String> errors) {
     errors.accept("%s:%d: damaged line ignored; %s".formatted(path, index + 1, remedy));
   }
 
-  /** See {@link DurableFile#replace}. */
+  /** See {@link DurableFile#replace}. A checksum in the text may depend on a password. */
   void replace(String text) throws IOException {
-    DurableFile.replace(path, text.getBytes(StandardCharsets.UTF_8));
+    DurableFile.replace(path, text.getBytes(StandardCharsets.UTF_8), DurableFile.PRIVATE_MODE);
   }
 
   void reportFailedWrite(IOException failure) {

@@ -2,7 +2,6 @@ package heartbeat4j.tools.cluster;
 
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.Directive;
-import heartbeat4j.config.model.FenceMethod.AgentCall;
 import heartbeat4j.protocol.model.Passwords;
 import heartbeat4j.tools.agent.NodeFile;
 
@@ -32,17 +31,9 @@ record PasswordFiles(Coordinator coordinator) {
     });
   }
 
-  private static boolean containsPassword(String text) {
-    return text.lines().filter(it -> !it.strip().startsWith("#")).anyMatch(Passwords::occurIn)
-        || HaCfText.of(text).lines().stream().anyMatch(PasswordFiles::logsInToFenceDevice);
-  }
-
   /** Each type of stonith device has its password in another position. */
-  private static boolean logsInToFenceDevice(HaCfText.Line line) {
-    return line.is(Directive.STONITH_HOST)
-        || (line.is(Directive.FENCE_AGENT)
-            && line.words().stream()
-                .filter(it -> it.contains("="))
-                .anyMatch(it -> AgentCall.isSecretOption(ConfigText.beforeAnyOf("=", it))));
+  private static boolean containsPassword(String text) {
+    return Passwords.occurInFile(text)
+        || HaCfText.of(text).lines().stream().anyMatch(it -> it.is(Directive.STONITH_HOST));
   }
 }
