@@ -54,7 +54,7 @@ class ArchitectureTest {
       protocol.node                   protocol.*
       protocol.plan                   protocol.*
       protocol.wire.auth
-      protocol.wire                   protocol.*
+      protocol.wire                   protocol.* protocol.wire.auth
       protocol.replication.model      protocol.model
       protocol.replication.register   protocol.model protocol.replication.model
       protocol.replication.wire       protocol.model protocol.model.message \
@@ -83,7 +83,7 @@ class ArchitectureTest {
       config.diagnostics              protocol.model
       config.model                    protocol.* config.diagnostics
       config.syntax                   protocol.* config.diagnostics config.*
-      config.secrets                  config.diagnostics config.model
+      config.secrets                  protocol.* config.diagnostics config.model
       config.host                     protocol.* config.diagnostics config.*
       config.explain                  protocol.* config.diagnostics config.*
       config.hacf                     protocol.* config.diagnostics config.*
@@ -185,7 +185,7 @@ class ArchitectureTest {
       *                   java.lang java.security java.time java.util com.google.errorprone
       protocol.model      java.nio.charset
       protocol.wire       java.io java.nio org.apache.commons.compress
-      protocol.wire.auth  java.nio.charset org.bouncycastle
+      protocol.wire.auth  java.nio javax.crypto org.bouncycastle
       linux               java.io java.net java.nio org.apache.commons.exec
       linux.database      java.io java.net java.nio org.bouncycastle
       linux.link          java.io java.net java.nio

@@ -92,6 +92,7 @@ final class ConfigReloader {
     context
         .eventLoop()
         .post(engine -> {
+          change.ifPresent(engine::protectPasswordsOf);
           answer.complete(
               mayBegin.getAsBoolean()
                   ? applyOrRefuse(engine, disk, requestedAt)

@@ -136,10 +136,7 @@ public final class Daemon {
     components.replication().applyConfiguration(configuration);
     List<Group> leftRunning = components.groupMarkers().readAll(configuration.groups());
     List<AddressEvent> adopted = components.leases().adoptLeftoverAddresses(leftRunning);
-    process.reportReady();
-    if (process.systemd().notifyReady() instanceof Outcome.Failed(String reason)) {
-      process.log(WARN, reason);
-    }
+    reportReady();
     Engine engine =
         Engine.create(
             context.now(),
@@ -147,9 +144,17 @@ public final class Daemon {
             generation,
             leftRunning,
             effects);
+    engine.protectPasswordsOf(change);
     adopted.forEach(event -> engine.onAddressEvent(context.now(), event));
     engine.setLoadedChange(context.now(), change);
     return runEventLoop(context, components, engine, configuration);
+  }
+
+  private void reportReady() throws InterruptedException {
+    process.reportReady();
+    if (process.systemd().notifyReady() instanceof Outcome.Failed(String reason)) {
+      process.log(WARN, reason);
+    }
   }
 
   /** A node whose links cannot receive would declare its peers dead. */

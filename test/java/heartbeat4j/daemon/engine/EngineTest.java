@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.protocol.membership.Peer;
+import heartbeat4j.protocol.membership.PeerVersion;
 import heartbeat4j.protocol.membership.RestartState;
 import heartbeat4j.protocol.model.Generation;
 import heartbeat4j.protocol.model.LinkName;
@@ -22,6 +23,7 @@ import heartbeat4j.protocol.model.resource.JobId;
 import heartbeat4j.protocol.model.step.Action;
 import heartbeat4j.protocol.model.step.AdminState;
 import heartbeat4j.protocol.model.step.Event;
+import heartbeat4j.protocol.model.step.LoadedChange;
 import heartbeat4j.protocol.model.step.MemberState;
 import heartbeat4j.protocol.model.step.NewerChange;
 import heartbeat4j.protocol.model.step.StateChange;
@@ -49,6 +51,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What alice's engine puts on the wire for bob. */
 class EngineTest {
@@ -58,6 +62,9 @@ class EngineTest {
   private static final Moment START = new Moment(1_000_000_000_000L);
   private static final Keyring KEYRING =
       Keyring.of(1, List.of(Key.of(1, Method.SHA1, "secret".getBytes(UTF_8))));
+
+  private static final Body ACTIVE =
+      new Body.Status("active", OptionalLong.empty(), true, Optional.empty());
 
   private final RecordingEffects effects = new RecordingEffects();
   private Engine engine;
@@ -200,7 +207,77 @@ class EngineTest {
         effects.answers.stream().map(it -> it.substring(0, it.indexOf(' '))).toList());
   }
 
-  private void receive(long sequence, Body body) {
+  @ParameterizedTest
+  @CsvSource({"true, 5.0.0, true", "true, 4.5.0, false", "false, 5.0.0, false"})
+  void heartbeatsAreEncryptedIfTheFilesHavePasswordsAndThePeerCanDecrypt(
+      boolean passwords, String version, boolean encrypted) {
+    engine.protectPasswordsOf(filesWith(passwords));
+    engine.onTimePassed(START.plus(Duration.ofSeconds(1)));
+    assertEquals(passwords, isLastPacketEncrypted());
+
+    receive(1, ACTIVE, PeerVersion.toMessageField(version));
+    engine.onTimePassed(START.plus(Duration.ofSeconds(2)));
+
+    assertEquals(encrypted, isLastPacketEncrypted());
+  }
+
+  @Test
+  void encryptionResumesWhenTheOlderPeerHasBeenUpgraded() {
+    engine.protectPasswordsOf(filesWith(true));
+    receive(1, ACTIVE, PeerVersion.toMessageField("4.5.0"));
+    receive(2, ACTIVE, PeerVersion.toMessageField("5.0.0"));
+
+    engine.onTimePassed(START.plus(Duration.ofSeconds(1)));
+
+    assertTrue(isLastPacketEncrypted());
+  }
+
+  /** It repeats the names and checksums of that peer, for example in its votes. */
+  @Test
+  void nodeWithoutPasswordsEncryptsOnceAPeerDoes() {
+    RecordingEffects sent = new RecordingEffects();
+    Engine bob = Engine.create(START, engineConfig(BOB, ALICE), new Generation(3), List.of(), sent);
+    bob.protectPasswordsOf(filesWith(true));
+    bob.onTimePassed(START);
+
+    sent.packets.forEach(it -> engine.onPacket(START, it, LINK, "192.0.2.2"));
+    engine.onTimePassed(START.plus(Duration.ofSeconds(1)));
+
+    assertTrue(isLastPacketEncrypted());
+  }
+
+  /** It would otherwise consider this node dead, and take its groups. */
+  @Test
+  void removedNodeOfAnOlderReleaseGetsAnAnswerThatItCanRead() {
+    RecordingEffects sent = new RecordingEffects();
+    sent.hostFields = List.of(PeerVersion.toMessageField("4.5.0"));
+    EngineConfig config = engineConfig(NodeName.of("carol"), ALICE);
+    Engine.create(START, config, new Generation(3), List.of(), sent).onTimePassed(START);
+    engine.protectPasswordsOf(filesWith(true));
+
+    sent.packets.forEach(it -> engine.onPacket(START, it, LINK, "192.0.2.3"));
+    engine.onTimePassed(START.plus(Duration.ofSeconds(1)));
+    engine.onTimePassed(START.plus(Duration.ofSeconds(2)));
+
+    assertTrue(effects.answers.getFirst().contains("h4j_files=auto_failback="));
+    assertTrue(isLastPacketEncrypted());
+  }
+
+  private static LoadedChange filesWith(boolean passwords) {
+    return new LoadedChange(
+        Optional.empty(), List.of(), "", new TreeMap<>(), new TreeMap<>(), passwords);
+  }
+
+  private boolean isLastPacketEncrypted() {
+    return effects.packets.stream()
+        .map(it -> new String(it, UTF_8))
+        .filter(it -> it.contains("t=status"))
+        .toList()
+        .getLast()
+        .contains("h4j_encrypted");
+  }
+
+  private void receive(long sequence, Body body, Message.Text... extra) {
     Message.Header header =
         new Message.Header(
             BOB,
@@ -213,7 +290,7 @@ class EngineTest {
             Optional.of(ALICE),
             NodeUuid.UNKNOWN);
     SignedMessageCodec codec = new SignedMessageCodec(KEYRING, EncodingOptions.DEFAULT);
-    if (codec.encodeBody(new Message(header, body, List.of()))
+    if (codec.encodeBody(new Message(header, body, List.of(extra)))
         instanceof Encoded.Body(byte[] text)) {
       engine.onPacket(START, codec.signPacket(text), LINK, "192.0.2.2");
     }
@@ -225,6 +302,7 @@ class EngineTest {
     private final List<String> answers = new ArrayList<>();
     private final List<String> lines = new ArrayList<>();
     private boolean expectsBadSignatures;
+    private List<Message.Text> hostFields = List.of();
 
     private List<Message> messages() {
       SignedMessageCodec codec = new SignedMessageCodec(KEYRING, EncodingOptions.DEFAULT);
@@ -346,7 +424,7 @@ class EngineTest {
 
     @Override
     public List<Message.Text> extraHeartbeatFields() {
-      return List.of();
+      return hostFields;
     }
 
     @Override

@@ -58,6 +58,11 @@ class ReleaseIT {
   @Test
   void aPairIsUpgradedAndDowngradedAndFailsOverWhileMixed() {
     try (Cluster cluster = startRelease()) {
+      // This build then encrypts its heartbeats, which the release cannot read.
+      cluster
+          .lab
+          .hosts()
+          .forEach(it -> it.run("chmod", "600", "/etc/ha.d/haresources").mustSucceed());
       rollingUpgradeAndDowngradeMoveNothing(cluster);
 
       switchVersion(cluster.secondary, CURRENT_BUILD);

@@ -70,7 +70,7 @@ class HeartbeatTemplateTest {
   void repetitionsAreEncodedAndDecodedAsInFull(boolean innerSignature) {
     EncodingOptions options = new EncodingOptions(innerSignature, Compression.ZLIB, 2048, false);
     Message first = heartbeat(1, "active");
-    HeartbeatTemplate template = HeartbeatTemplate.of(first, options).orElseThrow();
+    HeartbeatTemplate template = templateOf(first, options);
 
     for (long sequence : List.of(2L, 15L, 16L, 0xffffffffffL)) {
       Message next = heartbeat(sequence, "active");
@@ -87,7 +87,7 @@ class HeartbeatTemplateTest {
   void heartbeatWithOtherContentIsNoRepetition() {
     Message first = heartbeat(1, "active");
     Message changed = heartbeat(2, "up");
-    HeartbeatTemplate template = HeartbeatTemplate.of(first, EncodingOptions.DEFAULT).orElseThrow();
+    HeartbeatTemplate template = templateOf(first, EncodingOptions.DEFAULT);
 
     assertFalse(changed.repeats(first));
     assertEquals(Optional.empty(), template.decode(encodeInFull(changed, EncodingOptions.DEFAULT)));
@@ -96,8 +96,7 @@ class HeartbeatTemplateTest {
   @Test
   void heartbeatThatIsToBeCompressedIsLeftToTheGeneralCodec() {
     EncodingOptions options = new EncodingOptions(true, Compression.ZLIB, 100, true);
-    HeartbeatTemplate template =
-        HeartbeatTemplate.of(heartbeat(1, "active"), options).orElseThrow();
+    HeartbeatTemplate template = templateOf(heartbeat(1, "active"), options);
 
     assertTrue(
         template.encode(heartbeat(2, "active"), options, HeartbeatTemplateTest::sign).isEmpty());
@@ -108,7 +107,7 @@ class HeartbeatTemplateTest {
     Random random = new Random(1);
     byte[] intact = encodeInFull(heartbeat(300, "active"), EncodingOptions.DEFAULT);
     for (int i = 0; i < 3000; i++) {
-      CachingDecoder decoder = new CachingDecoder();
+      CachingDecoder decoder = new CachingDecoder(fields -> fields);
       decoder.decode(intact);
       decoder.decode(intact);
       byte[] body =
@@ -120,5 +119,9 @@ class HeartbeatTemplateTest {
           PacketCodec.decode(body).flatMap(it -> MessageCodec.decode(it.fields())),
           decoder.decode(body));
     }
+  }
+
+  private static HeartbeatTemplate templateOf(Message heartbeat, EncodingOptions options) {
+    return HeartbeatTemplate.of(heartbeat, MessageCodec.encode(heartbeat), options).orElseThrow();
   }
 }

@@ -28,7 +28,7 @@ class SegmentTest {
   private static final NodeName SENDER = NodeName.of("n".repeat(NodeName.LENGTH_MAX));
 
   private final Random random = new Random(1);
-  private final Reassembler reassembler = new Reassembler();
+  private final Reassembler reassembler = new Reassembler(fields -> fields);
 
   @ParameterizedTest
   @ValueSource(ints = {1, 700, 5_000, 48_000})

@@ -17,7 +17,7 @@ public final class SegmentedHeartbeats {
   private static final byte[] START =
       "###\n19:(0)t=NS_h4j_segment,".getBytes(StandardCharsets.US_ASCII);
 
-  private final Reassembler reassembler = new Reassembler();
+  private final Reassembler reassembler = new Reassembler(fields -> fields);
 
   /** An identifier shared by a heartbeat and all its segments; empty for other packets. */
   public static OptionalInt identity(byte[] packet) {

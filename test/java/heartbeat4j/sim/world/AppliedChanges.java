@@ -199,7 +199,13 @@ public final class AppliedChanges {
     }
     engine.setLoadedChange(
         machine.moment(),
-        new LoadedChange(recordOf(disk, files), machine.groups(), "settings", files, definitions));
+        new LoadedChange(
+            recordOf(disk, files),
+            machine.groups(),
+            "settings",
+            files,
+            definitions,
+            /* hasPasswords= */ false));
   }
 
   private Optional<LoadedChange.Applied> recordOf(Disk disk, SortedMap<String, String> files) {

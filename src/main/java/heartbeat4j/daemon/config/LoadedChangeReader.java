@@ -12,6 +12,7 @@ import heartbeat4j.config.model.Directive;
 import heartbeat4j.config.model.ParameterFiles;
 import heartbeat4j.linux.ByteText;
 import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.Passwords;
 import heartbeat4j.protocol.model.policy.Policy;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupName;
@@ -21,6 +22,7 @@ import heartbeat4j.protocol.safety.resourcechange.ChangeComparison;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -68,7 +70,8 @@ public final class LoadedChangeReader {
         policy.groups(),
         reader.settingsChecksum(),
         reader.readFiles(),
-        reader.findDefinitions());
+        reader.findDefinitions(),
+        reader.hasPasswords());
   }
 
   /** Empty also if the file is damaged, as it is for the command. */
@@ -193,6 +196,31 @@ public final class LoadedChangeReader {
       definitions.put(line.name(), keys);
     }
     return definitions;
+  }
+
+  /** The fence devices are in no checksum. */
+  private boolean hasPasswords() {
+    return haCf.stream()
+            .filter(words -> !is(words, Directive::isFenceDevice))
+            .anyMatch(words -> Passwords.occurIn(String.join(" ", words)))
+        || policy.groups().stream().map(Group::toHaresourcesLine).anyMatch(Passwords::occurIn)
+        || isPrivate(directory.resolve(ConfigFiles.HARESOURCES))
+        || findNames().stream().anyMatch(this::mayHavePassword);
+  }
+
+  private boolean mayHavePassword(String name) {
+    Path path = ByteText.resolve(directory, name);
+    return (isPrivate(path) && !Files.isExecutable(path))
+        || readContent(name, path).filter(Passwords::occurInFile).isPresent();
+  }
+
+  /** A file that other users may not read can have a password without a label. */
+  private static boolean isPrivate(Path path) {
+    try {
+      return !Files.getPosixFilePermissions(path).contains(PosixFilePermission.OTHERS_READ);
+    } catch (IOException _) {
+      return false;
+    }
   }
 
   /** A parameter file has a second entry, because another timeout does not redefine a resource. */

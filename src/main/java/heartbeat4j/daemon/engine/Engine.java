@@ -2,6 +2,7 @@ package heartbeat4j.daemon.engine;
 
 import heartbeat4j.protocol.membership.Peer;
 import heartbeat4j.protocol.membership.PreviousGeneration;
+import heartbeat4j.protocol.membership.VersionFloor;
 import heartbeat4j.protocol.model.CheckName;
 import heartbeat4j.protocol.model.CommandResult;
 import heartbeat4j.protocol.model.Generation;
@@ -41,6 +42,8 @@ import heartbeat4j.protocol.resources.address.AddressMachine;
 import heartbeat4j.protocol.resources.address.AddressStatus;
 import heartbeat4j.protocol.resources.address.Vip;
 import heartbeat4j.protocol.wire.Encoded;
+import heartbeat4j.protocol.wire.EncryptedFields;
+import heartbeat4j.protocol.wire.Field;
 import heartbeat4j.protocol.wire.MessageCodec;
 import java.util.ArrayList;
 import java.util.List;
@@ -279,6 +282,13 @@ public final class Engine implements EventLoop.Driven {
   public void setInterfaceChecks(Moment now, List<Check> checks) {
     interfaceChecks = checks;
     step(now, new Event.AddressInterfaces(checks));
+  }
+
+  /** Starts the encryption if the files need it; call before the engine uses their policy. */
+  public void protectPasswordsOf(LoadedChange files) {
+    if (files.hasPasswords()) {
+      codec.protectPasswords();
+    }
   }
 
   /** Reports the files that the daemon has read; call first, and after each {@link #reload}. */
@@ -635,6 +645,12 @@ public final class Engine implements EventLoop.Driven {
 
   private void send(Moment now, Message message) {
     Message stamped = ensureTimestamped(message);
+    // An older peer discards the heartbeats until one of its own has arrived. It sends the same
+    // names and checksums unencrypted, so this node then reveals nothing more.
+    codec.setEncrypting(
+        codec.hasPasswords()
+            && !unlistedSenders.needsPlainAnswer()
+            && node.peers().stream().noneMatch(it -> VersionFloor.cannotDecrypt(it.version())));
     switch (codec.encodeBody(stamped)) {
       case Encoded.Refused(String reason) -> {
         effects.log(new Notice(Notice.Level.ERROR, "message not sent: " + reason, ""));
@@ -660,12 +676,18 @@ public final class Engine implements EventLoop.Driven {
   private void notifyClients(ClientEvent clientEvent) {
     switch (clientEvent) {
       case ClientEvent.Received(Message message, boolean changed) ->
-          effects.notifyClients(() -> MessageCodec.encode(ensureTimestamped(message)), changed);
+          effects.notifyClients(() -> fieldsForClients(ensureTimestamped(message)), changed);
       case ClientEvent.NodeDied(NodeName deadNode, String kind) ->
           effects.notifyClients(
               () -> ClientNotifications.nodeDeadFields(deadNode, kind, effects.wallSeconds()),
               true);
     }
+  }
+
+  /** Client programs need not run as root. */
+  private List<Field> fieldsForClients(Message message) {
+    List<Field> fields = MessageCodec.encode(message);
+    return codec.hasPasswords() ? EncryptedFields.publicFields(message.body(), fields) : fields;
   }
 
   /**

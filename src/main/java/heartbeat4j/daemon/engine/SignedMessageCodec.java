@@ -7,6 +7,7 @@ import heartbeat4j.protocol.wire.Decoded;
 import heartbeat4j.protocol.wire.Encoded;
 import heartbeat4j.protocol.wire.Encoding;
 import heartbeat4j.protocol.wire.EncodingOptions;
+import heartbeat4j.protocol.wire.EncryptedFields;
 import heartbeat4j.protocol.wire.Envelope;
 import heartbeat4j.protocol.wire.Field;
 import heartbeat4j.protocol.wire.HeartbeatTemplate;
@@ -34,7 +35,7 @@ public final class SignedMessageCodec {
   /** More segments are sent only once, or they would overflow a link's send queue. */
   private static final int REPEATED_SEGMENTS_MAX = 32;
 
-  private final Reassembler reassembler = new Reassembler();
+  private final Reassembler reassembler = new Reassembler(this::decrypt);
   private Keyring keyring;
   private EncodingOptions encodingOptions;
 
@@ -48,6 +49,14 @@ public final class SignedMessageCodec {
 
   private Optional<HeartbeatTemplate> template = Optional.empty();
 
+  /**
+   * Set by the first encrypted message, and by {@link #protectPasswords}. It is never cleared,
+   * because heartbeats also name removed resources, and repeat what peers have reported.
+   */
+  private boolean hasPasswords;
+
+  private boolean encrypts;
+
   public SignedMessageCodec(Keyring keyring, EncodingOptions encodingOptions) {
     this.keyring = keyring;
     this.encodingOptions = encodingOptions;
@@ -60,6 +69,23 @@ public final class SignedMessageCodec {
     lastHeartbeat = Optional.empty();
     lastPacket = new byte[0];
     lastResult = verifyAndDecodeUncached(lastPacket);
+  }
+
+  void protectPasswords() {
+    hasPasswords = true;
+  }
+
+  /** Whether the files of this node or of a peer have had a password since this daemon started. */
+  boolean hasPasswords() {
+    return hasPasswords;
+  }
+
+  /** Sets whether the following messages have {@link EncryptedFields}. */
+  void setEncrypting(boolean wanted) {
+    if (wanted != encrypts) {
+      encrypts = wanted;
+      lastHeartbeat = Optional.empty();
+    }
   }
 
   /** The result of verifying and decoding a packet. */
@@ -108,6 +134,12 @@ public final class SignedMessageCodec {
     };
   }
 
+  private List<Field> decrypt(List<Field> fields) {
+    Optional<List<Field>> decrypted = EncryptedFields.decrypt(fields, keyring);
+    hasPasswords |= decrypted.isPresent();
+    return decrypted.orElse(fields);
+  }
+
   static Form signatureFormOf(Encoding encoding) {
     return switch (encoding) {
       case NETSTRING -> Form.NETSTRING;
@@ -123,18 +155,22 @@ public final class SignedMessageCodec {
         return new Encoded.Body(repetition.get());
       }
     }
-    List<Field> fields = MessageCodec.encode(message);
+    List<Field> fields = toFields(message);
     Encoded encoded = PacketCodec.encode(fields, encodingOptions, keyring::sign);
     return encoded instanceof Encoded.Refused && message.body() instanceof Body.Status
         ? PacketCodec.encode(fields, COMPRESSED, keyring::sign)
         : encoded;
   }
 
+  private List<Field> toFields(Message message) {
+    return encrypts ? EncryptedFields.encode(message, keyring) : MessageCodec.encode(message);
+  }
+
   private Optional<byte[]> encodeIfRepeated(Message heartbeat) {
     if (lastHeartbeat.isEmpty() || !heartbeat.repeats(lastHeartbeat.get())) {
       template = Optional.empty();
     } else if (template.isEmpty()) {
-      template = HeartbeatTemplate.of(heartbeat, encodingOptions);
+      template = HeartbeatTemplate.of(heartbeat, toFields(heartbeat), encodingOptions);
     }
     lastHeartbeat = Optional.of(heartbeat);
     return template.isEmpty()

@@ -1,5 +1,7 @@
 package heartbeat4j.daemon.engine;
 
+import heartbeat4j.protocol.membership.PeerVersion;
+import heartbeat4j.protocol.membership.VersionFloor;
 import heartbeat4j.protocol.model.LinkName;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.message.Body;
@@ -38,6 +40,9 @@ final class UnlistedSenders {
   private final Map<NodeName, Sender> authenticated = new LinkedHashMap<>();
   private final Set<Sender> rejected = new LinkedHashSet<>();
 
+  /** Set by the heartbeat of a node that cannot decrypt, and cleared by the answer. */
+  private boolean needsPlainAnswer;
+
   /** Notes a heartbeat of a node that lists this one, but is not listed here (rule M7). */
   void onMessage(Policy policy, Message message, LinkName link, String address) {
     if (message.body() instanceof Body.Status status
@@ -47,6 +52,7 @@ final class UnlistedSenders {
       NodeName node = message.header().source();
       newestHeartbeats.putLast(node, message.header());
       authenticated.put(node, new Sender(link, address));
+      needsPlainAnswer |= VersionFloor.cannotDecrypt(PeerVersion.of(message, status));
       if (newestHeartbeats.size() > SENDERS_MAX) {
         authenticated.remove(newestHeartbeats.pollFirstEntry().getKey());
       }
@@ -66,6 +72,10 @@ final class UnlistedSenders {
     }
   }
 
+  boolean needsPlainAnswer() {
+    return needsPlainAnswer;
+  }
+
   /** Sends the pending answers; called with the datagrams of each new heartbeat. */
   void answer(List<byte[]> heartbeat, Effects effects) {
     for (Sender sender : authenticated.values()) {
@@ -76,5 +86,6 @@ final class UnlistedSenders {
     }
     authenticated.clear();
     rejected.clear();
+    needsPlainAnswer = false;
   }
 }

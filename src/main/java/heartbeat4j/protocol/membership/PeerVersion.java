@@ -22,7 +22,7 @@ public final class PeerVersion {
   }
 
   /** Empty while a node that advertises none is starting. */
-  static String of(Message heartbeat, Body.Status status) {
+  public static String of(Message heartbeat, Body.Status status) {
     for (Message.Text text : heartbeat.extra()) {
       if (text.name().equals(FIELD)) {
         return isPrintable(text.value()) ? text.value() : "";

@@ -26,6 +26,11 @@ public final class VersionFloor {
     return version.equals(PeerVersion.HEARTBEAT_3) || isBefore(version, "5.0.0");
   }
 
+  /** Whether a peer of that version needs the fields that are encrypted, and cannot read them. */
+  public static boolean cannotDecrypt(String version) {
+    return isBefore(version, "5.0.0");
+  }
+
   private static boolean isBefore(String version, String release) {
     Matcher number = NUMBER.matcher(version);
     return number.lookingAt()

@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.function.UnaryOperator;
 
 /**
  * Decodes verified packet bodies, and parses only the changed fields of a heartbeat that repeats
@@ -18,6 +19,11 @@ final class CachingDecoder {
 
   private final SequencedMap<NodeName, LastHeartbeat> senders = new LinkedHashMap<>();
   private final ParsedTexts parseCache = new ParsedTexts();
+  private final UnaryOperator<List<Field>> decryption;
+
+  CachingDecoder(UnaryOperator<List<Field>> decryption) {
+    this.decryption = decryption;
+  }
 
   Decoded<Message> decode(byte[] body) {
     for (LastHeartbeat last : senders.values()) {
@@ -32,7 +38,7 @@ final class CachingDecoder {
   }
 
   private Decoded<Message> decode(Packet packet) {
-    Decoded<Message> decoded = MessageCodec.decode(packet.fields(), parseCache);
+    Decoded<Message> decoded = MessageCodec.decode(decryption.apply(packet.fields()), parseCache);
     if (decoded instanceof Decoded.Accepted<Message>(Message message)
         && message.body() instanceof Body.Status
         && packet.encoding() == Encoding.NETSTRING

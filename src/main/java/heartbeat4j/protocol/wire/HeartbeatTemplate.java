@@ -99,9 +99,10 @@ public final class HeartbeatTemplate {
         : Optional.empty();
   }
 
-  /** The template for encoding the repetitions of this heartbeat. */
-  public static Optional<HeartbeatTemplate> of(Message message, EncodingOptions options) {
-    List<Field> fields = new ArrayList<>(MessageCodec.encode(message));
+  /** The template for encoding the repetitions of a heartbeat that is sent as these fields. */
+  public static Optional<HeartbeatTemplate> of(
+      Message message, List<Field> sent, EncodingOptions options) {
+    List<Field> fields = new ArrayList<>(sent);
     if (options.innerSignature()) {
       fields.add(Field.text(PacketCodec.AUTH, ""));
     }

@@ -65,6 +65,9 @@ public final class MessageCodec {
 
   private static Body readBody(String type, FieldMap map) {
     FieldMap bodyFields = map.withOwnErrors();
+    if (map.has(EncryptedFields.NAME)) {
+      bodyFields.recordError("it is encrypted with an unknown key");
+    }
     Body body = BodyReader.read(type, bodyFields);
     return bodyFields
         .firstError()

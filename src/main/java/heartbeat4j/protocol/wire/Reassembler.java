@@ -5,11 +5,13 @@ import heartbeat4j.protocol.model.message.Message;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 
 /**
  * Decodes verified packets and joins {@link Segment}s, which may arrive in any order, repeatedly
@@ -26,7 +28,12 @@ public final class Reassembler {
       Comparator.comparingLong(Segment.Id::generation).thenComparingLong(Segment.Id::sequence);
 
   private final SequencedMap<NodeName, Map<Segment.Id, Buffer>> senders = new LinkedHashMap<>();
-  private final CachingDecoder decoder = new CachingDecoder();
+  private final CachingDecoder decoder;
+
+  /** Takes the function that replaces the {@link EncryptedFields} of a message. */
+  public Reassembler(UnaryOperator<List<Field>> decryption) {
+    this.decoder = new CachingDecoder(decryption);
+  }
 
   /**
    * Returns the message in a packet body. For a segment that is the heartbeat which it completes,

@@ -5,6 +5,7 @@ import heartbeat4j.protocol.model.message.Message;
 import heartbeat4j.protocol.wire.Decoded;
 import heartbeat4j.protocol.wire.Encoded;
 import heartbeat4j.protocol.wire.Encoding;
+import heartbeat4j.protocol.wire.EncryptedFields;
 import heartbeat4j.protocol.wire.Envelope;
 import heartbeat4j.protocol.wire.Field;
 import heartbeat4j.protocol.wire.Limits;
@@ -22,6 +23,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /** Explains captured packets: their fields, and which of the given keys signed them. */
 public final class PacketInspector {
@@ -92,10 +94,20 @@ public final class PacketInspector {
       case Decoded.Accepted<Packet>(Packet packet) -> {
         List<Signature> all = new ArrayList<>(outer);
         verifyInnerSignature(packet).ifPresent(all::add);
-        Optional<String> problem = envelopeProblem.or(() -> messageDecodingError(packet));
-        yield new Inspection(bytes, Optional.of(packet), all, problem);
+        Packet plain =
+            new Packet(packet.encoding(), decrypt(packet.fields()), packet.compression());
+        Optional<String> problem = envelopeProblem.or(() -> messageDecodingError(plain));
+        yield new Inspection(bytes, Optional.of(plain), all, problem);
       }
     };
+  }
+
+  private List<Field> decrypt(List<Field> fields) {
+    return keys.stream()
+        .map(it -> IntStream.rangeClosed(0, Key.NUMBER_MAX).mapToObj(it::toKey).toList())
+        .flatMap(it -> EncryptedFields.decrypt(fields, Keyring.of(0, it)).stream())
+        .findFirst()
+        .orElse(fields);
   }
 
   private static Optional<String> messageDecodingError(Packet packet) {

@@ -17,13 +17,15 @@ import java.util.SortedSet;
  * @param files for the name of each script and other file that may have been copied, its content
  * @param definitions for each group, the names of the files that would decide what its resources
  *     are, whether they exist or not
+ * @param hasPasswords whether a name or checksum may depend on a password
  */
 public record LoadedChange(
     Optional<Applied> applied,
     List<Group> groups,
     String settings,
     SortedMap<String, String> files,
-    SortedMap<GroupName, List<String>> definitions) {
+    SortedMap<GroupName, List<String>> definitions,
+    boolean hasPasswords) {
   /**
    * The record that the command has left on this node.
    *

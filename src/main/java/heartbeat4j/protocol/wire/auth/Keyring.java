@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The keys of authkeys: signs with one, verifies with each. Immutable; a changed file makes a new
@@ -96,6 +97,22 @@ public final class Keyring {
   private static boolean equalsInConstantTime(String expected, String given) {
     return MessageDigest.isEqual(
         expected.getBytes(StandardCharsets.UTF_8), given.getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** Encrypts with the signing key; empty if that has no secret. */
+  public Optional<byte[]> encrypt(byte[] text) {
+    return cipherOf(signingKey.number()).map(it -> it.encrypt(text));
+  }
+
+  /** Decrypts with the key that the first byte names; empty if that key is not the sender's. */
+  public Optional<byte[]> decrypt(byte[] bytes) {
+    return cipherOf(bytes.length == 0 ? -1 : bytes[0]).flatMap(it -> it.decrypt(bytes));
+  }
+
+  private Optional<KeyCipher> cipherOf(int number) {
+    return hasKey(number) && keys[number].method().needsSecret()
+        ? Optional.of(new KeyCipher(keys[number]))
+        : Optional.empty();
   }
 
   public int signingNumber() {
