@@ -9,6 +9,7 @@ import heartbeat4j.protocol.model.step.NewerChange;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -47,5 +48,18 @@ class NewerChangeFileTest {
 
   private NewerChangeFile open() {
     return new NewerChangeFile(directory, Runnable::run, errors::add);
+  }
+
+  /** Its checksums may depend on a password. */
+  @Test
+  void fileIsPrivateEvenIfAnOlderReleaseHasWrittenIt() throws IOException {
+    Path path = Files.writeString(directory.resolve("newer_change"), "");
+    Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-r--r--"));
+
+    NewerChangeFile file = new NewerChangeFile(directory, Runnable::run, _ -> {});
+    assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(path)));
+
+    file.storeAsync(Optional.empty());
+    assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(path)));
   }
 }

@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -13,6 +14,7 @@ import java.util.function.Consumer;
 record LineFile(Path path, Consumer<String> errors) {
   /** Empty if the file is missing; another failure is also reported, with the remedy. */
   List<String> read(String remedy) {
+    makePrivate();
     try {
       return new String(Files.readAllBytes(path), StandardCharsets.UTF_8).lines().toList();
     } catch (NoSuchFileException _) {
@@ -20,6 +22,18 @@ record LineFile(Path path, Consumer<String> errors) {
     } catch (IOException e) {
       errors.accept("cannot read %s: %s; %s".formatted(path, e.getMessage(), remedy));
       return List.of();
+    }
+  }
+
+  /** Release 4.5.0 lets every user read the file, which may not be replaced for a long time. */
+  private void makePrivate() {
+    try {
+      if (Files.isRegularFile(path)) {
+        Files.setPosixFilePermissions(
+            path, PosixFilePermissions.fromString(DurableFile.PRIVATE_MODE));
+      }
+    } catch (IOException _) {
+      // The next write reports a file system that is read-only.
     }
   }
 
