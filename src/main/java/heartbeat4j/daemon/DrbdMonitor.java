@@ -83,9 +83,7 @@ final class DrbdMonitor {
     } catch (IOException e) {
       toOutdate.clear();
       String reason = e.getMessage();
-      rows =
-          List.of(
-              Helper.failed(Code.CHECK_INCONCLUSIVE, "DRBD", HelperStatus.INCONCLUSIVE, reason));
+      rows = List.of(Helper.failed(Code.DRBD_UNKNOWN, "DRBD", HelperStatus.INCONCLUSIVE, reason));
       return List.of();
     }
   }

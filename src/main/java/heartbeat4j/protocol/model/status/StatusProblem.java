@@ -240,6 +240,10 @@ public record StatusProblem(
         "the disks of a DRBD resource of %s are not all up to date",
         "wait for the resynchronisation, or repair the link or disk and run `drbdadm adjust all`"
             + " on both nodes"),
+    /** The node would not notice that its disk misses writes. */
+    DRBD_UNKNOWN(
+        "the state of DRBD on %s is unknown",
+        "on %s, find out why `drbdsetup events2 --now all` fails"),
     ALL_GROUPS_DISABLED("all groups are disabled", "to start a group, run `ha enable GROUP`"),
     /**
      * That host is probably a member that has never sent a heartbeat. Critical if no other node
