@@ -127,7 +127,7 @@ public record StatusProblem(
         "the watchdog of %s needs attention", "check the watchdog device and the log of %s"),
     RESPAWN_FAILED(
         "a respawned program on %s keeps failing",
-        "find the cause in the log of %s, fix it and restart heartbeat"),
+        "find the cause in the log of %s and fix it; if the program stays down, restart heartbeat"),
     /** It lacks a script, unit or capability that a group needs. */
     TAKEOVER_AT_RISK("a takeover by %s could fail", "run `ha check` on %s and fix what it reports"),
     METRICS_NOT_LISTENING(
