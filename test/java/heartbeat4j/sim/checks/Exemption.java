@@ -114,7 +114,8 @@ public enum Exemption {
       "A resource that a reload has added, and whose first start fails, is stopped alone."),
   STOP_OF_MANUAL_COPY("A resource that you start manually counts only after it has been probed."),
   START_AFTER_UNNOTICED_LOSS(
-      "Without `monitor`, a service counts as running from its successful start until a check every 45 s finds it down."),
+      "Without `monitor`, a service counts as running from its successful start until a check"
+          + " every 45 s finds it down."),
   PARALLEL_ADDRESSES("Adjacent addresses in one group start and stop in parallel"),
 
   // ---- starts despite a setting, a required check or a missed change ----
@@ -133,7 +134,8 @@ public enum Exemption {
       "When an enabled group has not run completely on exactly one node for 30 s, no node reports"
           + " `OK`."),
   STATUS_OF_UNMONITORED_SERVICE(
-      "Without `monitor`, a service counts as running from its successful start until a check every 45 s finds it down."),
+      "Without `monitor`, a service counts as running from its successful start until a check"
+          + " every 45 s finds it down."),
   STATUS_OF_NEW_DAEMON("and never before the daemon has started"),
   STATUS_OF_COPY_ON_SILENT_NODE(
       "A second copy on a silent node is noticed when that node's heartbeats return."),
