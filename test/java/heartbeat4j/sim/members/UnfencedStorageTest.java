@@ -111,6 +111,19 @@ class UnfencedStorageTest extends AbstractEditedClusterTest {
     assertEquals(List.of(), obstacles("alice"));
   }
 
+  @Test
+  void silentOwnerCannotBeRemovedFromTheNodesOfItsStorage() {
+    start("alice bob carol", DATA);
+    Machine bob = cluster.machine("bob");
+    cluster.machine("alice").pause();
+    cluster.run(15);
+    Group withoutAlice = World.group("bob,carol", "Filesystem::/dev/sdb::/data", "web");
+
+    String refusal = bob.requestReload(List.of(withoutAlice), bob.moment()).orElseThrow();
+
+    assertTrue(refusal.contains("ha fence-confirm alice"), refusal);
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"alice bob carol quorum_off", "alice bob carol"})
   void shutdownThatWasFollowedByAnUnseenReturnReleasesNothing(String file) {

@@ -28,7 +28,10 @@ public record InterruptingReload(
     return findInterruptionObstacle(changed, requestedAt).or(() -> findStorageObstacle(changed));
   }
 
-  /** The new storage could not start, and neither could the resources to its right. */
+  /**
+   * New storage could not start, and neither could the resources to its right. If the silent peer
+   * were removed from the nodes of its storage, the next daemon would not wait for it.
+   */
   private Optional<String> findStorageObstacle(Policy changed) {
     return ownership
         .findUnconfirmedSilentPeer()
@@ -36,6 +39,7 @@ public record InterruptingReload(
         .flatMap(peer ->
             changed
                 .findUnfencedStorageAddedTo(loaded)
+                .or(() -> loaded.findUnfencedStorageTakenFrom(peer, changed))
                 .map(storage ->
                     ("%1$s is silent, so %2$s could not start without fencing; start that node,"
                             + " or power it off and run \"ha fence-confirm %1$s\"")

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The validated cluster configuration that the core works with, from this node's viewpoint.
@@ -103,6 +104,22 @@ public record Policy(
         .filter(it -> lacksFencing() && fencing.exclusivity().includes(it))
         .filter(it -> known.stream().noneMatch(it::isSameAs))
         .findFirst();
+  }
+
+  /** Exclusive storage that the node may run under this policy, but not under the changed one. */
+  public Optional<Resource> findUnfencedStorageTakenFrom(NodeName node, Policy changed) {
+    return resourcesAllowedOn(node)
+        .filter(it -> changed.lacksFencing() && fencing.exclusivity().includes(it))
+        .filter(it -> changed.resourcesAllowedOn(node).noneMatch(it::isSameAs))
+        .filter(it ->
+            changed.nodes.stream().flatMap(changed::resourcesAllowedOn).anyMatch(it::isSameAs))
+        .findFirst();
+  }
+
+  private Stream<Resource> resourcesAllowedOn(NodeName node) {
+    return groups.stream()
+        .filter(it -> allowedOwners(it).contains(node))
+        .flatMap(it -> it.resources().stream());
   }
 
   /** Whether an owner needs votes from a majority; never the case with two nodes. */
