@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import heartbeat4j.sim.scenarios.Scenario;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -55,6 +56,23 @@ class StrayStorageTest {
         """;
 
     assertEquals(OK, verdicts(script.formatted(resource)));
+  }
+
+  @Test
+  void monitoredDrbdSecondaryIsNotStopped() {
+    String script =
+        """
+        group alice 192.0.2.10 drbd db
+        monitor 192.0.2.10 5 2 1
+        > by-hand drbd on bob
+        > start alice
+        > start bob
+        > run 20s
+        > assert order bob start drbd
+        > verdict
+        """;
+
+    assertEquals(List.of("alice says CRITICAL", "bob says CRITICAL"), verdicts(script));
   }
 
   /** Bob has the disk of its own line mounted, so the status of alice's line would find it. */

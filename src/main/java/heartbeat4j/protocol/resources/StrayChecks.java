@@ -283,17 +283,22 @@ final class StrayChecks {
 
   /**
    * Returns the resources of the line that must stop: the leftmost new copy, and the services and
-   * disks that may run on top of it. The rules of replication decide about a database server.
+   * disks that may run on top of it.
    *
    * @param eligible as for {@link #launchDue}
    */
   List<Resource> findCopiesToStop(List<Resource> line, BiPredicate<GroupName, Resource> eligible) {
     return line.stream()
-        .filter(it -> targets.containsKey(it) && !it.isDatabase())
+        .filter(it -> targets.containsKey(it) && !isReplicating(it))
         .filter(it -> targets.get(it).users.stream().allMatch(user -> eligible.test(user, it)))
         .dropWhile(it -> !strays.contains(it) || stopAttempted.contains(it))
         .filter(it -> strays.contains(it) || ResourceIdentity.isDependency(it))
         .toList();
+  }
+
+  /** The stop of a database server or of the script {@code drbd} would end the replication. */
+  private static boolean isReplicating(Resource resource) {
+    return resource.isDatabase() || ResourceIdentity.agentOf(resource).equals("drbd");
   }
 
   /** The group's state shows the stop, and a check soon afterwards shows its effect. */
