@@ -1,8 +1,10 @@
 package heartbeat4j.sim.faults;
 
 import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.message.HealthReport;
 import heartbeat4j.protocol.model.policy.Failback;
 import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.Verb;
 import heartbeat4j.sim.RunFeature;
 import heartbeat4j.sim.RunSpec;
 import heartbeat4j.sim.checks.Verifier;
@@ -80,6 +82,7 @@ public final class PingChaos {
     }
     Machine disconnected = world.machines().get(random.nextInt(world.machines().size()));
     if (world.clusterSetup().isMultiNode()) {
+      awaitExpiryOfFailedStarts(disconnected, awaitLiveness);
       verifyGroupsStay(disconnected);
       return;
     }
@@ -108,6 +111,15 @@ public final class PingChaos {
         world.failback() == Failback.ON || runsAll(connected),
         "groups left %s with auto_failback off when both had them again",
         connected.name());
+  }
+
+  /** After a failed start, the node's other groups leave too as soon as a peer is healthy. */
+  private void awaitExpiryOfFailedStarts(Machine machine, Runnable awaitLiveness) {
+    long remembered = HealthReport.FAILED_START_TIMEOUT.toNanos();
+    if (machine.scripts().hasFailedSince(Verb.START, world.now() - remembered)) {
+      world.scheduler().runUntil(world.now() + remembered);
+      awaitLiveness.run();
+    }
   }
 
   private void verifyGroupsStay(Machine disconnected) {
