@@ -429,13 +429,25 @@ public final class Candidacy {
     return storage.applies();
   }
 
-  /** The peer because of which this node cannot start the bundle's exclusive storage. */
+  /** The peer because of which the bundle's exclusive storage can neither start nor fail over. */
   public Optional<PeerOwnershipState> peerAwaitedForStorage() {
     return storage
         .findAwaitedPeer()
         .filter(_ ->
             !stance().mayBeRunning()
-                || bundle().groups().stream().map(Group::name).anyMatch(storage::holdsBack));
+                || bundle().groups().stream().map(Group::name).anyMatch(storage::holdsBack))
+        .or(this::findPeerBlockingMoveAfterFailure);
+  }
+
+  private Optional<PeerOwnershipState> findPeerBlockingMoveAfterFailure() {
+    if (stance() != Stance.OWNING || !(claim.hasFailedGroup() || claim.hasFailedService())) {
+      return Optional.empty();
+    }
+    return electorate.peers().stream()
+        .filter(it -> it.isLiveMember() && claim.mayBeOwnedBy(it.name()))
+        .flatMap(it -> StorageGuarantee.findUnawarePeer(electorate, claim, it.name()).stream())
+        .map(electorate::peer)
+        .findFirst();
   }
 
   private void evaluateOwning(Moment now, boolean hasVotes, boolean mustRelease) {
