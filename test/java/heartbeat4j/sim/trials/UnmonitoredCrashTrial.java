@@ -36,7 +36,7 @@ public final class UnmonitoredCrashTrial {
             .flatMap(line ->
                 IntStream.range(0, line.resources().size())
                     .mapToObj(i -> new ResourceSlot(line, i)))
-            .filter(it -> !it.isAddress() && !it.resource().script().equals("floatip"))
+            .filter(it -> !List.of("IPaddr", "floatip").contains(it.resource().script()))
             .toList();
     if (services.isEmpty() || world.mayUseHeartbeat3Protocol()) {
       return;
