@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -68,8 +69,14 @@ class CheckLabIT {
       }
     }
 
-    // The daemon starts with a malformed virtual IP, but the command reports an error.
-    expected.put("hr-bad-ip", false);
+    // The daemon starts with a malformed virtual IP or an unknown account, but the command reports
+    // an error.
+    Stream.of(
+            "hr-bad-ip",
+            "d-apiauth-unknown-group",
+            "d-apiauth-unknown-user",
+            "d-respawn-unknown-user")
+        .forEach(it -> expected.put(it, false));
 
     Map<String, Boolean> verdicts = new TreeMap<>();
     for (String line : run(command.toArray(String[]::new)).lines().toList()) {
