@@ -64,9 +64,10 @@ class StrayStorageTest {
         """
         group alice 192.0.2.10 drbd db
         monitor 192.0.2.10 5 2 1
-        > by-hand drbd on bob
         > start alice
         > start bob
+        > run 3s
+        > by-hand drbd on bob
         > run 20s
         > assert order bob start drbd
         > verdict
