@@ -117,6 +117,12 @@ final class MountInspector {
     return records.matching(it -> it.resource().equals(key));
   }
 
+  /** Whether the device that the resource has mounted is still at its directory. */
+  boolean isStillMounted() {
+    List<Mount> table = readTable();
+    return ownRecords().stream().anyMatch(it -> isMountedAt(it.device(), it.directory(), table));
+  }
+
   /** The recorded devices that the resource has mounted or bound, by mount point. */
   Map<String, BlockDevice> currentMounts() throws InterruptedException {
     Optional<String> bound =

@@ -43,6 +43,7 @@ public final class StorageGuard implements AutoCloseable {
   /** How long a call waits for its thread; then it counts as not run, as a script does. */
   private static final Duration THREAD_WAIT_MAX = Duration.ofSeconds(60);
 
+  private static final ScriptResult RUNNING = new ScriptResult(0, false, "running", "");
   private static final ScriptResult ABORTED = new ScriptResult(1, true, "", "aborted");
 
   /** LSB leaves this exit code to applications, so it means "failed", never "stopped". */
@@ -256,7 +257,9 @@ public final class StorageGuard implements AutoCloseable {
     }
 
     private ScriptResult status() throws InterruptedException {
-      ScriptResult result = runScript();
+      // The agent Filesystem takes tens of milliseconds to read the same table.
+      boolean mounted = job.purpose() == Purpose.WATCH && inspector.isStillMounted();
+      ScriptResult result = mounted ? RUNNING : runScript();
       ResourceStatus status = ResourceStatus.of(job.resource(), result);
       if (status == ResourceStatus.RUNNING) {
         onFoundRunning();
@@ -274,9 +277,7 @@ public final class StorageGuard implements AutoCloseable {
       }
       reports.report(job.resource(), hold.get());
       // Only a stray check may take it for running: a start would be skipped.
-      return stray
-          ? new ScriptResult(0, false, "running", "")
-          : ScriptResult.deviceInUse(hold.get().describe());
+      return stray ? RUNNING : ScriptResult.deviceInUse(hold.get().describe());
     }
 
     /** Only for periodic checks, because all other calls ask whether the file system is mounted. */
