@@ -88,9 +88,9 @@ public final class CleanStops {
         .flatMap(nodes ->
             nodes.stream()
                 .flatMap(one ->
-                    nodes.stream()
-                        .filter(other -> !other.equals(one))
-                        .flatMap(other -> describeLoss(contacts, one, other).stream())))
+                    contacts.missingVoters(one).stream()
+                        .filter(nodes::contains)
+                        .flatMap(other -> describeLinkFaults(contacts, one, other))))
         .findFirst()
         .map(it ->
             new Obstacle(
