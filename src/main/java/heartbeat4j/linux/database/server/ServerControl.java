@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * Starts, reloads and stops the server. It signals and watches the process itself, because
@@ -45,7 +46,7 @@ public final class ServerControl {
   private static final Duration FAST_SHUTDOWN_MAX = Duration.ofSeconds(60);
   private static final Duration IMMEDIATE_SHUTDOWN_MAX = Duration.ofSeconds(10);
 
-  /** A shutdown that lasts this long may be waiting for {@link UnreachableClients}. */
+  /** A shutdown that lasts this long may be waiting for {@link LingeringClients}. */
   private static final Duration CLIENT_CHECK_INTERVAL = Duration.ofMillis(200);
 
   /**
@@ -53,7 +54,9 @@ public final class ServerControl {
    * listens, and a client that is logging in when the virtual IP is removed never gets an answer.
    * This time must therefore suffice for a healthy archiver.
    */
-  public static final Duration ARCHIVER_WAIT_MAX = Duration.ofSeconds(2);
+  public static final Duration ARCHIVER_WAIT_MAX = Duration.ofSeconds(1);
+
+  private static final Pattern ARCHIVER = Pattern.compile(": archiver\\b");
 
   /** That archiver is ended after this time, if the data is needed. */
   private static final Duration ARCHIVER_GRACE = Duration.ofSeconds(15);
@@ -271,6 +274,13 @@ public final class ServerControl {
   private void endLeftovers(PostgresqlCluster cluster) throws IOException {
     Optional<ShutDown> archiving = shutDown;
     if (archiving.isPresent()) {
+      // The archiver then exits after its current file. The daemon cannot call a library for the
+      // rest.
+      Optional<Postmaster> postmaster = Postmaster.find(cluster).filter(Postmaster::isStopping);
+      if (postmaster.isPresent()
+          && cluster.config().value("archive_library").orElse("").isEmpty()) {
+        LingeringClients.terminate(postmaster.get(), ARCHIVER);
+      }
       // A command that is interrupted can leave an incomplete file in the archive.
       List<ClusterProcesses.Entry> main = List.of(archiving.get().process);
       Duration grace = ARCHIVER_GRACE.minus(archiving.get().age());
@@ -334,7 +344,7 @@ public final class ServerControl {
     long checked = start;
     while (postmaster.process().isAlive() && find(cluster).isPresent()) {
       if (System.nanoTime() - checked > CLIENT_CHECK_INTERVAL.toNanos()) {
-        UnreachableClients.endSenders(postmaster);
+        LingeringClients.end(postmaster, Duration.ofNanos(System.nanoTime() - start));
         checked = System.nanoTime();
       }
       if (!ClusterProcesses.pause(start, FAST_SHUTDOWN_MAX)) {

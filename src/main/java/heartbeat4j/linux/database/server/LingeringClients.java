@@ -2,8 +2,10 @@ package heartbeat4j.linux.database.server;
 
 import heartbeat4j.linux.Libc;
 import heartbeat4j.linux.database.cluster.ClusterProcesses;
+import heartbeat4j.linux.database.cluster.ConnectionStrings;
 import heartbeat4j.linux.database.cluster.Postmaster;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -11,11 +13,19 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Ends the replication connections to hosts that do not answer. A shutdown would wait for them
- * until wal_sender_timeout, and a primary that is cut off would keep its virtual IP that long. A
- * replica that is merely slow still acknowledges the packets, so the shutdown waits for it.
+ * Ends the connections that hold up a shutdown. PostgreSQL waits until every replication client has
+ * confirmed the whole log, but only a data node is worth that, and only while its host answers. A
+ * data node that is merely slow still acknowledges the packets.
  */
-public final class UnreachableClients {
+public final class LingeringClients {
+  /** A client that keeps up has received everything by then. */
+  private static final Duration OUTSIDER_WAIT_MAX = Duration.ofMillis(500);
+
+  /** The title of a process that serves any client except a data node's replica. */
+  private static final Pattern OUTSIDER =
+      Pattern.compile(
+          "^(?!.*: walsender %s ).*(\\[local]|\\([0-9]+\\))".formatted(ConnectionStrings.ROLE));
+
   /** In a local network, TCP sends the third retransmission after about 1.5 s. */
   private static final int UNANSWERED_MIN = 3;
 
@@ -25,14 +35,24 @@ public final class UnreachableClients {
   private static final int RETRANSMISSIONS = 6;
   private static final int PROBES = 8;
 
-  private UnreachableClients() {}
+  private LingeringClients() {}
 
-  static void endSenders(Postmaster postmaster) throws IOException {
+  /**
+   * The caller repeats this. After the first signal, a process sends an error to its client, and
+   * blocks until the next signal if that client has stopped reading.
+   */
+  static void end(Postmaster postmaster, Duration waited) throws IOException {
+    if (waited.compareTo(OUTSIDER_WAIT_MAX) >= 0) {
+      terminate(postmaster, OUTSIDER);
+    }
     for (int port : findPorts(readConnections(postmaster), postmaster.port())) {
-      Pattern title = Pattern.compile(ClusterProcesses.SENDER + ".*\\(" + port + "\\)");
-      for (ClusterProcesses.Entry sender : ClusterProcesses.childrenOf(postmaster, title)) {
-        sender.signal(Libc.SIGTERM);
-      }
+      terminate(postmaster, Pattern.compile(ClusterProcesses.SENDER + ".*\\(" + port + "\\)"));
+    }
+  }
+
+  static void terminate(Postmaster postmaster, Pattern title) throws IOException {
+    for (ClusterProcesses.Entry process : ClusterProcesses.childrenOf(postmaster, title)) {
+      process.signal(Libc.SIGTERM);
     }
   }
 

@@ -2,12 +2,12 @@ package heartbeat4j.linux.database;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import heartbeat4j.linux.database.server.UnreachableClients;
+import heartbeat4j.linux.database.server.LingeringClients;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-class UnreachableClientsTest {
+class LingeringClientsTest {
   private static final int SERVER = 5432;
 
   @Test
@@ -19,14 +19,14 @@ class UnreachableClientsTest {
             connection(SERVER, 40003, 0, 3),
             connection(SERVER, 40004, 10, 0));
 
-    assertEquals(Set.of(40002, 40003, 40004), UnreachableClients.findPorts(connections, SERVER));
+    assertEquals(Set.of(40002, 40003, 40004), LingeringClients.findPorts(connections, SERVER));
   }
 
   @Test
   void connectionOfAnotherServerIsIgnored() {
     List<String> connections = List.of(connection(5433, 40001, 5, 0));
 
-    assertEquals(Set.of(), UnreachableClients.findPorts(connections, SERVER));
+    assertEquals(Set.of(), LingeringClients.findPorts(connections, SERVER));
   }
 
   @Test
@@ -34,7 +34,7 @@ class UnreachableClientsTest {
     List<String> connections =
         List.of(connection(SERVER, 40001, 5, 0), connection(SERVER, 40001, 0, 0));
 
-    assertEquals(Set.of(), UnreachableClients.findPorts(connections, SERVER));
+    assertEquals(Set.of(), LingeringClients.findPorts(connections, SERVER));
   }
 
   private static String connection(int local, int remote, int retransmissions, int probes) {
