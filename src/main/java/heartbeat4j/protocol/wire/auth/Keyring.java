@@ -4,7 +4,9 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The keys of authkeys: signs with one, verifies with each. Immutable; a changed file makes a new
@@ -20,6 +22,9 @@ public final class Keyring {
    * and if either method takes no secret.
    */
   private final Signer[] mixedSigners = new Signer[Key.NUMBER_MAX + 1];
+
+  /** Created at their first use, because most clusters encrypt nothing. */
+  private final Map<Integer, KeyCipher> ciphers = new ConcurrentHashMap<>();
 
   private Keyring(int signingNumber, List<Key> all) {
     for (Key key : all) {
@@ -111,7 +116,7 @@ public final class Keyring {
 
   private Optional<KeyCipher> cipherOf(int number) {
     return hasKey(number) && keys[number].method().needsSecret()
-        ? Optional.of(new KeyCipher(keys[number]))
+        ? Optional.of(ciphers.computeIfAbsent(number, it -> new KeyCipher(keys[it])))
         : Optional.empty();
   }
 
