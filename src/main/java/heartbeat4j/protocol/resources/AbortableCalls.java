@@ -1,15 +1,22 @@
 package heartbeat4j.protocol.resources;
 
+import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.resource.JobId;
+import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.protocol.model.resource.Verb;
 import heartbeat4j.protocol.model.step.Action;
+import heartbeat4j.protocol.model.step.Action.RunScript.Purpose;
 import heartbeat4j.protocol.model.step.Outbox;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Launches script calls, and aborts those that no group waits for as soon as they are in the way of
@@ -21,6 +28,7 @@ final class AbortableCalls {
   private record Deferred(Predicate<Action.RunScript> inTheWay, Runnable task) {}
 
   private final Outbox outbox;
+  private final Supplier<JobId> jobIds;
 
   /** The running calls of this generation's groups; the next generation may abort them. */
   private final Map<JobId, Action.RunScript> needed = new TreeMap<>();
@@ -30,8 +38,9 @@ final class AbortableCalls {
   private final Set<JobId> aborted = new TreeSet<>();
   private final List<Deferred> deferred = new ArrayList<>();
 
-  AbortableCalls(Outbox outbox) {
+  AbortableCalls(Outbox outbox, Supplier<JobId> jobIds) {
     this.outbox = outbox;
+    this.jobIds = jobIds;
   }
 
   void continueFrom(AbortableCalls previous) {
@@ -45,20 +54,23 @@ final class AbortableCalls {
     outbox.add(call);
   }
 
-  void launchAbortable(Action.RunScript call) {
-    abortable.put(call.job(), call);
-    outbox.add(call);
+  /**
+   * Launches a status call, unless one with that purpose or a previous generation's call is
+   * running.
+   */
+  void launchCheck(Purpose purpose, GroupName group, Resource resource, Duration timeout) {
+    if (abortable.values().stream()
+        .noneMatch(it -> it.purpose() == purpose || inherited.contains(it.job()))) {
+      var call = new Action.RunScript(jobIds.get(), group, resource, Verb.STATUS, timeout, purpose);
+      abortable.put(call.job(), call);
+      outbox.add(call);
+    }
   }
 
-  /** One check for each purpose runs at a time, and none beside a previous generation's call. */
-  boolean mayLaunchAbortable(Action.RunScript.Purpose purpose) {
-    return abortable.values().stream()
-        .noneMatch(it -> it.purpose() == purpose || inherited.contains(it.job()));
-  }
-
-  /** Whether that running call has been aborted, so that its result means nothing. */
-  boolean isAborted(JobId job) {
-    return aborted.contains(job);
+  /** The running check with that job. An aborted or inherited one has no useful result. */
+  Optional<Action.RunScript> findCheck(JobId job) {
+    return Optional.ofNullable(abortable.get(job))
+        .filter(_ -> !aborted.contains(job) && !inherited.contains(job));
   }
 
   /** Runs the task at once, or after the abortable calls in its way have ended. */

@@ -4,7 +4,6 @@ import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.resource.FailureCause;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupName;
-import heartbeat4j.protocol.model.resource.JobId;
 import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.model.resource.ResourceIdentity;
 import heartbeat4j.protocol.model.status.GroupCondition;
@@ -14,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Supplier;
 
 /** Determines what really runs on this node, for each line of haresources. */
 public final class LocalServices {
@@ -23,21 +21,18 @@ public final class LocalServices {
   private final StrayChecks strayChecks;
   private final ServiceWatch watch;
   private final ResourceRecords records;
-  private final Supplier<JobId> jobIds;
 
   LocalServices(
       Map<GroupName, GroupRunner> runners,
       Regrouping regrouping,
       StrayChecks strayChecks,
       ServiceWatch watch,
-      ResourceRecords records,
-      Supplier<JobId> jobIds) {
+      ResourceRecords records) {
     this.runners = runners;
     this.regrouping = regrouping;
     this.strayChecks = strayChecks;
     this.watch = watch;
     this.records = records;
-    this.jobIds = jobIds;
   }
 
   /**
@@ -145,13 +140,12 @@ public final class LocalServices {
   public void launchDueChecks(Moment now, Set<GroupName> unmanaged) {
     strayChecks.launchDue(
         now,
-        (group, resource) -> !unmanaged.contains(group) && isEligibleForStrayCheck(group, resource),
-        jobIds);
+        (group, resource) ->
+            !unmanaged.contains(group) && isEligibleForStrayCheck(group, resource));
     watch.launchDue(
         now,
         (group, resource) -> !unmanaged.contains(group) && isStartedHere(group, resource),
-        group -> !runners.get(group).isScriptRunning(),
-        jobIds);
+        group -> !runners.get(group).isScriptRunning());
   }
 
   private boolean isStartedHere(GroupName group, Resource resource) {

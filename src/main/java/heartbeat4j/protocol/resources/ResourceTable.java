@@ -52,6 +52,7 @@ public final class ResourceTable implements LocalResources {
   private final StrayChecks strayChecks;
   private final ServiceWatch watch;
   private final ResourceRecords records;
+  private final LocalServices localServices;
   private Predicate<GroupName> isolatedGroups = _ -> false;
   private BuiltInAddresses builtIn = BuiltInAddresses.NONE;
   private long lastJob;
@@ -69,11 +70,12 @@ public final class ResourceTable implements LocalResources {
     this.policy = policy;
     this.outbox = outbox;
     this.records = new ResourceRecords(policy.get().limits(), outbox);
-    this.calls = new AbortableCalls(outbox);
+    this.calls = new AbortableCalls(outbox, this::allocateJobId);
     this.shared = new SharedResources(runners, records, sharedRestarts, calls::launch, outbox);
     this.strayChecks = new StrayChecks(outbox, calls);
     this.watch = new ServiceWatch(outbox, calls, records);
     this.regrouping = new Regrouping(policy, runners, exclusion, records);
+    this.localServices = new LocalServices(runners, regrouping, strayChecks, watch, records);
     for (Group group : leftRunning) {
       addRunner(group, /* leftRunning= */ true);
       // A reload may have put it there. Ownership reports are relayed only with fencing.
@@ -429,17 +431,21 @@ public final class ResourceTable implements LocalResources {
 
   void onJobFinished(Moment now, JobId job, ScriptResult result) {
     check(job.number() <= lastJob, "job %d was never started", job.number());
-    if (strayChecks.isRunning(job)) {
-      strayChecks.onCheckFinished(now, result);
-    } else if (watch.isRunning(job)) {
-      watch.onCheckFinished(now, result);
-    }
+    calls.findCheck(job).ifPresent(check -> onCheckFinished(now, check, result));
     calls.onJobFinished(job);
     if (jobs.containsKey(job)) {
       shared.onJobFinished(
           jobs.get(job), () -> deliverResultToRunner(now, job, Optional.of(result)));
     }
     finishSkippedStops(now);
+  }
+
+  private void onCheckFinished(Moment now, Action.RunScript check, ScriptResult result) {
+    if (check.purpose() == Action.RunScript.Purpose.STRAY_CHECK) {
+      strayChecks.onCheckFinished(now, check, result);
+    } else {
+      watch.onCheckFinished(now, check, result);
+    }
   }
 
   /**
@@ -465,7 +471,7 @@ public final class ResourceTable implements LocalResources {
 
   /** The state of the groups as the status needs it. */
   public LocalServices localServices() {
-    return new LocalServices(runners, regrouping, strayChecks, watch, records, this::allocateJobId);
+    return localServices;
   }
 
   private void finishSkippedStops(Moment now) {

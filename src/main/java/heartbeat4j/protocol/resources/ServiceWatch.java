@@ -7,7 +7,6 @@ import heartbeat4j.protocol.model.policy.Policy;
 import heartbeat4j.protocol.model.resource.FailureCause;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupName;
-import heartbeat4j.protocol.model.resource.JobId;
 import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.model.resource.ResourceIdentity;
 import heartbeat4j.protocol.model.resource.ResourceStatus;
@@ -15,6 +14,7 @@ import heartbeat4j.protocol.model.resource.ScriptResult;
 import heartbeat4j.protocol.model.resource.StatusText;
 import heartbeat4j.protocol.model.resource.Verb;
 import heartbeat4j.protocol.model.step.Action;
+import heartbeat4j.protocol.model.step.Action.RunScript.Purpose;
 import heartbeat4j.protocol.model.step.Outbox;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -23,7 +23,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 
 /**
  * Notices that a service or disk without a monitor has ceased to run on its owner. It only reports,
@@ -65,7 +64,6 @@ final class ServiceWatch {
   private final AbortableCalls calls;
   private final ResourceRecords records;
   private final Map<Resource, Target> targets = new LinkedHashMap<>();
-  private Optional<Action.RunScript> running = Optional.empty();
 
   ServiceWatch(Outbox outbox, AbortableCalls calls, ResourceRecords records) {
     this.outbox = outbox;
@@ -85,7 +83,6 @@ final class ServiceWatch {
     }
   }
 
-  /** The result of the previous generation's check is ignored. */
   void continueFrom(ServiceWatch previous) {
     targets.replaceAll(previous.targets::getOrDefault);
   }
@@ -96,11 +93,7 @@ final class ServiceWatch {
    * @param runs whether that resource should be running here for that group
    * @param idle whether the group runs no script
    */
-  void launchDue(
-      Moment now,
-      BiPredicate<GroupName, Resource> runs,
-      Predicate<GroupName> idle,
-      Supplier<JobId> jobIds) {
+  void launchDue(Moment now, BiPredicate<GroupName, Resource> runs, Predicate<GroupName> idle) {
     Optional<Target> next = Optional.empty();
     for (Target target : targets.values()) {
       ResourceRecord record = records.of(target.resource);
@@ -115,18 +108,10 @@ final class ServiceWatch {
         next = Optional.of(target);
       }
     }
-    if (next.isPresent() && calls.mayLaunchAbortable(Action.RunScript.Purpose.WATCH)) {
+    if (next.isPresent()) {
       Resource resource = next.get().resource;
-      running =
-          Optional.of(
-              new Action.RunScript(
-                  jobIds.get(),
-                  next.get().group.orElseThrow(),
-                  resource,
-                  Verb.STATUS,
-                  records.timeoutFor(resource, Verb.STATUS),
-                  Action.RunScript.Purpose.WATCH));
-      calls.launchAbortable(running.get());
+      Duration timeout = records.timeoutFor(resource, Verb.STATUS);
+      calls.launchCheck(Purpose.WATCH, next.get().group.orElseThrow(), resource, timeout);
     }
   }
 
@@ -140,16 +125,10 @@ final class ServiceWatch {
     }
   }
 
-  boolean isRunning(JobId job) {
-    return running.isPresent() && running.get().job().equals(job);
-  }
-
-  /** Handles the result of the running check. A call that has timed out proves nothing. */
-  void onCheckFinished(Moment now, ScriptResult result) {
-    Action.RunScript check = running.orElseThrow();
-    running = Optional.empty();
+  /** A call that has timed out proves nothing. */
+  void onCheckFinished(Moment now, Action.RunScript check, ScriptResult result) {
     Target target = targets.get(check.resource());
-    if (calls.isAborted(check.job()) || target == null || target.group.isEmpty()) {
+    if (target == null || target.group.isEmpty()) {
       return;
     }
     if (!result.timedOut()) {

@@ -7,7 +7,6 @@ import heartbeat4j.protocol.model.policy.Monitor;
 import heartbeat4j.protocol.model.policy.Policy;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupName;
-import heartbeat4j.protocol.model.resource.JobId;
 import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.model.resource.ResourceIdentity;
 import heartbeat4j.protocol.model.resource.ResourceStatus;
@@ -15,6 +14,7 @@ import heartbeat4j.protocol.model.resource.ScriptResult;
 import heartbeat4j.protocol.model.resource.StatusText;
 import heartbeat4j.protocol.model.resource.Verb;
 import heartbeat4j.protocol.model.step.Action;
+import heartbeat4j.protocol.model.step.Action.RunScript.Purpose;
 import heartbeat4j.protocol.model.step.Outbox;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -24,7 +24,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
-import java.util.function.Supplier;
 
 /**
  * Checks now and then that the storage and the monitored resources of stopped groups do not run on
@@ -102,8 +101,6 @@ final class StrayChecks {
    */
   private final Set<Resource> stopAttempted = new LinkedHashSet<>();
 
-  private Optional<Action.RunScript> running = Optional.empty();
-
   StrayChecks(Outbox outbox, AbortableCalls calls) {
     this.outbox = outbox;
     this.calls = calls;
@@ -154,9 +151,7 @@ final class StrayChecks {
     }
   }
 
-  /** The result of the previous generation's check may still arrive. */
   void continueFrom(StrayChecks previous) {
-    running = previous.running;
     canReportStopped.addAll(previous.canReportStopped);
     stopAttempted.addAll(previous.stopAttempted);
     strays.addAll(previous.strays);
@@ -168,7 +163,7 @@ final class StrayChecks {
    *
    * @param eligible whether that resource should not be running here for that group
    */
-  void launchDue(Moment now, BiPredicate<GroupName, Resource> eligible, Supplier<JobId> jobIds) {
+  void launchDue(Moment now, BiPredicate<GroupName, Resource> eligible) {
     Optional<Target> next = Optional.empty();
     for (Target target : targets.values()) {
       if (!target.needsMoreChecks()
@@ -182,18 +177,7 @@ final class StrayChecks {
         next = Optional.of(target);
       }
     }
-    if (next.isPresent() && calls.mayLaunchAbortable(Action.RunScript.Purpose.STRAY_CHECK)) {
-      running =
-          Optional.of(
-              new Action.RunScript(
-                  jobIds.get(),
-                  next.get().group,
-                  next.get().resource,
-                  Verb.STATUS,
-                  next.get().timeout,
-                  Action.RunScript.Purpose.STRAY_CHECK));
-      calls.launchAbortable(running.get());
-    }
+    next.ifPresent(it -> calls.launchCheck(Purpose.STRAY_CHECK, it.group, it.resource, it.timeout));
   }
 
   /** Whether a check, such as one of these or a monitor's, must not run beside a group's call. */
@@ -220,16 +204,9 @@ final class StrayChecks {
     }
   }
 
-  boolean isRunning(JobId job) {
-    return running.isPresent() && running.get().job().equals(job);
-  }
-
-  /** Handles the result of the running check. */
-  void onCheckFinished(Moment now, ScriptResult result) {
-    Action.RunScript check = running.orElseThrow();
-    running = Optional.empty();
+  void onCheckFinished(Moment now, Action.RunScript check, ScriptResult result) {
     Target target = targets.get(check.resource());
-    if (!calls.isAborted(check.job()) && target != null && !target.due.equals(Moment.NEVER)) {
+    if (target != null && !target.due.equals(Moment.NEVER)) {
       recordIfSeenStopped(check, result);
       recordCheckResult(now, target, result);
       if (result.timedOut() && !strays.contains(check.resource())) {
