@@ -8,9 +8,9 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
@@ -131,10 +131,11 @@ public final class DeviceHolders {
     return found;
   }
 
+  /** The kernel lists them in the order of their numbers. */
   private static List<Path> processes() {
-    return list(PROC).stream()
-        .filter(it -> it.getFileName().toString().matches("[0-9]+"))
-        .sorted(Comparator.comparingLong(it -> Long.parseLong(it.getFileName().toString())))
+    return Stream.of(Objects.requireNonNullElse(PROC.toFile().list(), new String[0]))
+        .filter(it -> Character.isDigit(it.charAt(0)))
+        .map(PROC::resolve)
         .toList();
   }
 

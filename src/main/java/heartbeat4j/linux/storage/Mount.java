@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,10 +27,6 @@ public record Mount(
     String source,
     String options,
     String peers) {
-  private static final Pattern LINE =
-      Pattern.compile(
-          "([^ ]+) ([^ ]+) ([^ ]+) [^ ]+ ([^ ]+) ([^ ]+)(.*?) - ([^ ]+) ([^ ]*) (.*)",
-          Pattern.DOTALL);
   private static final Pattern ESCAPE = Pattern.compile("\\\\([0-3][0-7]{2})");
 
   /** The mounts of this process's namespace, in the order in which they were made. */
@@ -41,27 +38,32 @@ public record Mount(
     return parseTable(Files.readString(process.resolve("mountinfo"), ISO_8859_1));
   }
 
+  /** Uses no regular expression, because the tables of all namespaces are read every 2 s. */
   static List<Mount> parseTable(String mountinfo) {
-    Map<String, Matcher> byId = new LinkedHashMap<>();
+    Map<String, List<String>> byId = new LinkedHashMap<>();
     for (String line : mountinfo.split("\n", -1)) {
-      Matcher fields = LINE.matcher(line);
-      if (fields.matches()) {
-        byId.put(fields.group(1), fields);
+      List<String> fields = Arrays.asList(line.split(" ", -1));
+      if (fields.indexOf("-") >= 6 && fields.indexOf("-") + 3 < fields.size()) {
+        byId.put(fields.getFirst(), fields);
       }
     }
     // The table of a process under chroot lacks the parent of its root.
-    return byId.values().stream().map(it -> of(it, byId.getOrDefault(it.group(2), it))).toList();
+    return byId.values().stream().map(it -> of(it, byId.getOrDefault(it.get(1), it))).toList();
   }
 
-  private static Mount of(Matcher fields, Matcher parent) {
-    boolean covers = !parent.equals(fields) && parent.group(4).equals(fields.group(4));
+  /** The fields are ID PARENT DEVICE ROOT DIRECTORY OPTIONS PEERS... - TYPE SOURCE OPTIONS. */
+  private static Mount of(List<String> fields, List<String> parent) {
+    boolean covers = !parent.equals(fields) && parent.get(4).equals(fields.get(4));
+    List<String> last = fields.subList(fields.indexOf("-") + 1, fields.size());
     return new Mount(
-        fields.group(3),
-        unescape(fields.group(4)),
-        fields.group(7),
-        unescape(fields.group(8)),
-        fields.group(5) + "," + fields.group(9),
-        covers && parent.group(3).equals(fields.group(3)) ? "" : parent.group(6).strip());
+        fields.get(2),
+        unescape(fields.get(4)),
+        last.get(0),
+        unescape(last.get(1)),
+        fields.get(5) + "," + String.join(" ", last.subList(2, last.size())),
+        covers && parent.get(2).equals(fields.get(2))
+            ? ""
+            : String.join(" ", parent.subList(6, parent.indexOf("-"))));
   }
 
   public boolean hasOption(String name) {
@@ -75,6 +77,9 @@ public record Mount(
   }
 
   private static String unescape(String field) {
+    if (field.indexOf('\\') < 0) {
+      return field;
+    }
     return ESCAPE
         .matcher(field)
         .replaceAll(

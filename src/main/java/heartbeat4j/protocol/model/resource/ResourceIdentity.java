@@ -2,6 +2,7 @@ package heartbeat4j.protocol.model.resource;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * What a resource occupies, without the arguments that only say how: an address without its mask, a
@@ -43,6 +44,8 @@ public record ResourceIdentity(Kind kind, String name) {
           "gcp-vpc-move-vip",
           "gcp-vpc-move-route");
   private static final List<String> STATELESS = List.of("MailTo", "Delay", "SendArp");
+
+  private static final Pattern DEVICE = Pattern.compile("(/dev/|UUID=|LABEL=|-[LU]).+");
 
   /** The types of file systems that several kernels may have open at the same time. */
   public static final List<String> CLUSTER_FILE_SYSTEMS = List.of("gfs2", "ocfs2");
@@ -116,7 +119,7 @@ public record ResourceIdentity(Kind kind, String name) {
   private static boolean namesDevice(Resource resource) {
     return resource.script().equals("Filesystem")
         && !resource.arguments().isEmpty()
-        && resource.arguments().getFirst().matches("(/dev/|UUID=|LABEL=|-[LU]).+");
+        && DEVICE.matcher(resource.arguments().getFirst()).matches();
   }
 
   /**
