@@ -35,12 +35,15 @@ import java.util.stream.Stream;
  * cluster no node may report a problem. A service that fails its application check does not count
  * as running.
  *
- * <p>A group is not checked while its status script lies, while one of its services has crashed
- * without a monitor, while a node runs Heartbeat 3, or while an operator has disabled it.
+ * <p>A group is not checked while its status script lies, while the crash of a service without a
+ * monitor cannot have been noticed yet, while a node runs Heartbeat 3, or while an operator has
+ * disabled it.
  */
 public final class VerdictCheck {
   private static final long TRANSITION_MAX = 30 * Time.SECOND;
   private static final long SAMPLE_INTERVAL = 5 * Time.SECOND;
+  private static final long UNMONITORED_INTERVAL = 45 * Time.SECOND;
+  private static final long PAUSE_AFTER_TIMEOUT = 600 * Time.SECOND;
 
   private final World world;
   private final Reception reception;
@@ -140,8 +143,7 @@ public final class VerdictCheck {
   private boolean isExempt(Group line) {
     boolean crashedUnnoticed =
         monitors(line).findAny().isEmpty()
-            && world.machines().stream()
-                .anyMatch(it -> it.scripts().hasCrashedSince(line.name(), 0));
+            && world.machines().stream().anyMatch(it -> mayMissCrash(it.scripts(), line.name()));
     boolean heartbeat3 =
         world.machines().stream()
             .anyMatch(
@@ -151,6 +153,14 @@ public final class VerdictCheck {
         || verifier.excuse(STATUS_OF_UNMONITORED_SERVICE, crashedUnnoticed)
         || verifier.excuse(EARLIER_VERSION, heartbeat3)
         || verifier.excuseUnreliableStatus(line.name());
+  }
+
+  /** The check is not due yet, has never seen the service run, or pauses after a timeout. */
+  private boolean mayMissCrash(SimulatedScripts host, GroupName group) {
+    return host.hasCrashedSince(group, world.now() - UNMONITORED_INTERVAL)
+        || host.hasCrashedUnseen(group)
+        || (host.hasCrashedSince(group, 0)
+            && host.hasFailedStatusSince(group, world.now() - PAUSE_AFTER_TIMEOUT));
   }
 
   private Stream<Monitor> monitors(Group line) {

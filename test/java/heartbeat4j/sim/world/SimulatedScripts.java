@@ -85,6 +85,10 @@ public final class SimulatedScripts {
   private OptionalLong startRepairedAt = OptionalLong.empty();
   private final Set<ResourceSlot> unknownStatus = new TreeSet<>();
   private final Set<String> foundRunning = new TreeSet<>();
+
+  /** The unmonitored resources that this daemon's periodic check has seen running. */
+  private final Set<ResourceSlot> seenRunning = new TreeSet<>();
+
   private final Map<String, Long> delays = new TreeMap<>();
 
   /** For each running script, what ends it early. */
@@ -119,6 +123,7 @@ public final class SimulatedScripts {
   /** Kills the scripts that the previous daemon left in progress; called at daemon start. */
   void killLeftovers() {
     foundRunning.clear();
+    seenRunning.clear();
     killScripts();
   }
 
@@ -273,6 +278,11 @@ public final class SimulatedScripts {
   /** Whether a service of the group has crashed since that time and is still down. */
   public boolean hasCrashedSince(GroupName group, long time) {
     return slots(group).stream().anyMatch(it -> crashedAt.getOrDefault(it, Long.MIN_VALUE) >= time);
+  }
+
+  /** Whether a service of the group is down after a crash, and no check has seen it running. */
+  public boolean hasCrashedUnseen(GroupName group) {
+    return slots(group).stream().anyMatch(it -> hasCrashed(it) && !seenRunning.contains(it));
   }
 
   /** How often the services of the group have crashed on this machine. */
@@ -574,6 +584,9 @@ public final class SimulatedScripts {
           machine.name(), job.verb().word() + " " + job.resource() + " " + !fails + " " + text);
     }
     recordOutcome(job, slot, fails);
+    if (isWatch(job) && text.equals("running")) {
+      seenRunning.add(slot);
+    }
     if (job.verb() == Verb.STOP && world.sabotage() == Sabotage.STOP_FAILURE_IS_IGNORED) {
       return new ScriptResult(0, false, text, "");
     }
