@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
@@ -606,6 +607,18 @@ public class ScriptRunnerTest {
     assertEquals(0, service.waitFor());
     assertEquals(List.of(), new OutputFileCleaner(swept).sweep(kept));
     awaitContent("last words\nnews\nmore\n", log);
+  }
+
+  @Test
+  void sweepWaitsForNewOutputOrManyFiles() throws Exception {
+    OutputFile status = new OutputFile(directory.resolve("1.out"), java.util.Optional.empty());
+    Files.writeString(status.file(), "running\n");
+    assertTrue(OutputFileCleaner.isSweepDue(List.of(status)));
+
+    status.copyNewOutput();
+
+    assertFalse(OutputFileCleaner.isSweepDue(List.of(status)));
+    assertTrue(OutputFileCleaner.isSweepDue(Collections.nCopies(32, status)));
   }
 
   private static void awaitContent(String expected, Path file) throws Exception {

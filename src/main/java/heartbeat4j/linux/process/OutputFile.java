@@ -190,6 +190,10 @@ final class OutputFile {
     return ScriptText.stripTerminalControls(new String(bytes, StandardCharsets.UTF_8));
   }
 
+  boolean hasNewOutput() {
+    return file.toFile().length() != copied;
+  }
+
   /** Copies and then truncates the file, for a service that still writes to it. */
   void copyAndTruncate() {
     copyNewOutput();

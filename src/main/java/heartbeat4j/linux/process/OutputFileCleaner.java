@@ -25,6 +25,9 @@ final class OutputFileCleaner {
   /** Beyond this limit a file is deleted at once, and further output to it is lost. */
   static final int FILES_MAX = 4096;
 
+  /** Fewer files than this may stay while nothing writes to them. */
+  private static final int UNCHANGED_FILES_MAX = 32;
+
   private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(20);
 
   private final Path directory;
@@ -68,11 +71,18 @@ final class OutputFileCleaner {
         }
         Thread.sleep(SWEEP_INTERVAL);
         newFiles.drainTo(kept, FILES_MAX - Math.min(FILES_MAX, kept.size()));
-        kept = sweep(kept);
+        if (isSweepDue(kept)) {
+          kept = sweep(kept);
+        }
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  /** A sweep reads the descriptors of all processes, which costs more than a status call. */
+  static boolean isSweepDue(List<OutputFile> files) {
+    return files.size() >= UNCHANGED_FILES_MAX || files.stream().anyMatch(OutputFile::hasNewOutput);
   }
 
   /** Cleans up once; returns the files that are still open. */
