@@ -136,7 +136,13 @@ class DerivedFilesIT extends ServerPair {
     String address = alice.inspect().address();
     bob.copyAndFollow(alice);
 
-    Files.writeString(alice.cluster().rulesFile(), "hostnossl all all all reject\n", APPEND);
+    Path users = Files.writeString(file(alice, "users"), "shop\n");
+    String rule = "hostnossl all \\\n @conf.d/users all reject\n";
+    Files.writeString(alice.cluster().rulesFile(), rule, APPEND);
+    alice.configure("wal_sender_timeout = 40s\n");
+    awaitSetting(alice, "wal_sender_timeout", "40s");
+    assertTrue(connects(address));
+    Files.writeString(users, "all\n", APPEND);
     awaitTrue("the role is rejected", () -> !connects(address));
 
     alice.configure("ssl = on\nssl_key_file = '%1$s'\nssl_cert_file = '%1$s.crt'\n".formatted(key));

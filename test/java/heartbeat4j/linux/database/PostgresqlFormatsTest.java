@@ -20,6 +20,7 @@ import heartbeat4j.linux.database.cluster.SourceServer;
 import heartbeat4j.linux.database.cluster.TimelineHistory;
 import heartbeat4j.linux.database.cluster.WalDirectory;
 import heartbeat4j.linux.database.server.ServerSample;
+import heartbeat4j.linux.database.settings.AccessFile;
 import heartbeat4j.linux.database.settings.AccessRules;
 import heartbeat4j.linux.database.settings.DerivedFiles;
 import heartbeat4j.linux.database.setup.PostgresqlSetup;
@@ -53,9 +54,9 @@ class PostgresqlFormatsTest {
   @Test
   void managedBlockIsFoundInAFileWithWindowsLineEnds() throws IOException {
     List<String> nodes = List.of("192.0.2.1");
-    String rules = AccessRules.withManagedBlock("local all all peer\n", nodes, false);
+    String rules = withManagedBlock("local all all peer\n", nodes, false);
 
-    String converted = AccessRules.withManagedBlock(rules.replace("\n", "\r\n"), nodes, false);
+    String converted = withManagedBlock(rules.replace("\n", "\r\n"), nodes, false);
 
     assertEquals(rules, converted.replace("\r", ""));
   }
@@ -146,7 +147,7 @@ class PostgresqlFormatsTest {
 
   @Test
   void accessRulesComeFirstAndReplaceTheirPredecessors() throws IOException {
-    String old = AccessRules.withManagedBlock("local all all peer\n", List.of("192.0.2.9"), true);
+    String old = withManagedBlock("local all all peer\n", List.of("192.0.2.9"), true);
 
     assertEquals(
         """
@@ -158,18 +159,17 @@ class PostgresqlFormatsTest {
         # END heartbeat
         local all all peer
         """,
-        AccessRules.withManagedBlock(old, List.of("192.0.2.1", "2001:db8::1"), true));
-    assertThrows(IOException.class, () -> AccessRules.withManagedBlock("", List.of("all"), true));
+        withManagedBlock(old, List.of("192.0.2.1", "2001:db8::1"), true));
+    assertThrows(IOException.class, () -> withManagedBlock("", List.of("all"), true));
   }
 
   @Test
   void blockStaysBehindTheRulesThatTheOperatorHasPutFirst() throws IOException {
     List<String> nodes = List.of("192.0.2.1", "2001:db8::1");
-    String rules =
-        "host all all 192.0.2.7/32 reject\n" + AccessRules.withManagedBlock("", nodes, true);
+    String rules = "host all all 192.0.2.7/32 reject\n" + withManagedBlock("", nodes, true);
 
     assertEquals(nodes, AccessRules.addressesIn(rules));
-    assertEquals(rules, AccessRules.withManagedBlock(rules, nodes, true));
+    assertEquals(rules, withManagedBlock(rules, nodes, true));
   }
 
   @Test
@@ -184,8 +184,7 @@ class PostgresqlFormatsTest {
             true));
     assertEquals(List.of("all"), rejectedWithoutTls(tlsOnly, true));
     assertEquals(
-        List.of("all"),
-        rejectedWithoutTls(AccessRules.withManagedBlock(tlsOnly, List.of(), true), false));
+        List.of("all"), rejectedWithoutTls(withManagedBlock(tlsOnly, List.of(), true), false));
     assertEquals(List.of(), rejectedWithoutTls(tlsOnly, false));
     for (String rules :
         List.of(
@@ -197,9 +196,68 @@ class PostgresqlFormatsTest {
     }
   }
 
-  private static List<String> rejectedWithoutTls(String rules, boolean ssl) throws IOException {
+  @Test
+  void everySpellingOfARejectionWithoutTlsIsRepeated() throws IOException {
+    Files.createDirectories(directory.resolve("rules.d/lists"));
+    Files.writeString(directory.resolve("rules.d/a.conf"), "hostnossl all @lists/outer all reject");
+    Files.writeString(directory.resolve("rules.d/lists/outer"), "shop # all\n@\"in ner\" @outer");
+    Files.writeString(directory.resolve("rules.d/lists/in ner"), "x, heartbeat_replication\n");
+    Files.writeString(directory.resolve("more"), "include_dir rules.d\n");
+
+    for (String rules :
+        List.of(
+            "hostnossl all all \\\n  all \\\r\n re\\\nject",
+            "hostnossl shop, replication  \"a #b\",  all all reject#",
+            "\"hostnossl\" \"postgres\" \"heartbeat\"_replication all \"reject\"",
+            "hostnossl all +heartbeat_replication all reject",
+            "hostnossl /^post \"/^heart.{1,20}$\" all reject",
+            "hostnossl all @rules.d/lists/outer all reject",
+            "include_if_exists absent\ninclude \"more\"")) {
+      assertEquals(List.of("all"), rejectedWithoutTls(rules, false), rules);
+    }
+    for (String rules :
+        List.of(
+            "hostnossl all +staff all reject",
+            "hostnossl all /^[[:lower:]_]+$ all reject",
+            "host\\\nssl shop shop all md5\nhostgssenc all all all gss",
+            "hostssl replication all all md5\nhost all all all md5")) {
+      assertEquals(List.of("all"), rejectedWithoutTls(rules, true), rules);
+      assertEquals(List.of(), rejectedWithoutTls(rules, false), rules);
+    }
+    for (String rules :
+        List.of(
+            "# continued \\\nhostnossl all all all reject",
+            "hostnossl all \"all\",\"@rules.d/lists/outer\",/^shop all reject")) {
+      assertEquals(List.of(), rejectedWithoutTls(rules, true), rules);
+    }
+  }
+
+  @Test
+  void allFilesThatTheRulesNameAreFound() throws IOException {
+    Files.writeString(
+        directory.resolve("pg_hba.conf"),
+        "host @a,@b \\\n @c all md5 # @comment\ninclude pg_hba.conf\nhost \"@name\" all all md5\n");
+    Files.writeString(directory.resolve("b"), "shop\n@nested");
+
+    assertEquals(
+        List.of("pg_hba.conf", "a", "b", "nested", "c"),
+        accessFile().findFiles().stream().map(it -> "" + it.path().getFileName()).toList());
+  }
+
+  private AccessFile accessFile() {
+    return new AccessFile(
+        new OwnerFiles(FileUser.of(0, 0), OwnerFiles.Places.NONE),
+        directory.resolve("pg_hba.conf"));
+  }
+
+  private String withManagedBlock(String rules, List<String> addresses, boolean ssl)
+      throws IOException {
+    return AccessRules.withManagedBlock(accessFile(), rules, addresses, ssl);
+  }
+
+  private List<String> rejectedWithoutTls(String rules, boolean ssl) throws IOException {
     return Pattern.compile("hostnossl replication,postgres heartbeat_replication (.*) reject")
-        .matcher(AccessRules.withManagedBlock(rules, List.of("192.0.2.1"), ssl))
+        .matcher(withManagedBlock(rules, List.of("192.0.2.1"), ssl))
         .results()
         .map(it -> it.group(1))
         .toList();

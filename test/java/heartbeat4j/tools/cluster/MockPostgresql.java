@@ -115,7 +115,11 @@ public final class MockPostgresql implements NodePostgresql {
         addresses.stream()
             .map(
                 it -> "host replication %s %s/32 scram-sha-256".formatted(PostgresqlSetup.ROLE, it))
-            .collect(Collectors.joining("\n")));
+            .collect(
+                Collectors.joining(
+                    "\n",
+                    "# BEGIN heartbeat; changes in this block are overwritten.\n",
+                    "\n# END heartbeat")));
     events.add("prepare " + host.name);
   }
 

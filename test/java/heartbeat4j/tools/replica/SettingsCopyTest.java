@@ -33,7 +33,14 @@ class SettingsCopyTest {
         bob,
         MAIN,
         "# old\n\twork_mem  =  8MB\nlisten_addresses = '192.0.2.2'\nDATA_DIRECTORY='/b'");
-    put(alice, "pg_hba.conf", "host replication heartbeat_replication 192.0.2.2/32 reject");
+    put(
+        alice,
+        "pg_hba.conf",
+        """
+        # BEGIN heartbeat; changes in this block are overwritten.
+        host replication heartbeat_replication 192.0.2.2/32 reject
+        # END heartbeat
+        """);
 
     assertEquals(Map.of(), copy.changes());
   }
@@ -48,8 +55,10 @@ class SettingsCopyTest {
           log_line_prefix = 'it''s # a'         | log_line_prefix = 'it''s # b'
           log_line_prefix = 'a b'               | log_line_prefix = 'a  b'
           host all all all ldap ldapprefix="#a" | host all all all ldap ldapprefix="#b"
+          `# continued \\`                      | `# continued`
+          hostnossl all heartbeat_replication all reject | `#`
           """)
-  void quotedTextIsComparedWhole(String one, String other) {
+  void quotedTextContinuationsAndOwnRulesForTheRoleAreCompared(String one, String other) {
     put(alice, "file", one);
     put(bob, "file", other);
 

@@ -2,8 +2,8 @@ package heartbeat4j.tools.replica;
 
 import static java.util.stream.Collectors.joining;
 
+import heartbeat4j.linux.database.settings.AccessRules;
 import heartbeat4j.linux.database.settings.SharedFiles;
-import heartbeat4j.linux.database.setup.PostgresqlSetup;
 import heartbeat4j.tools.agent.NodeFile;
 import heartbeat4j.tools.agent.NodeSettings.Shared;
 import heartbeat4j.tools.cluster.FileDiff;
@@ -91,13 +91,18 @@ record SettingsCopy(Shared source, Shared target) {
     return line.strip().split("[\\s=]", 2)[0].toLowerCase(Locale.ROOT);
   }
 
-  /** Without comments, layout, locations and the driver's own access rules. */
+  /**
+   * Without comments, layout, locations and the driver's own access rules. A backslash continues a
+   * line of the access rules, even in a comment, so such a line stays as it is.
+   */
   static List<String> activeLines(NodeFile file) {
-    return file.text()
+    return AccessRules.withoutManagedBlock(file.text())
         .lines()
-        .map(line -> WORD.matcher(line).results().map(it -> it.group(1)).toList())
-        .filter(it -> !it.isEmpty() && !it.contains(PostgresqlSetup.ROLE))
-        .map(it -> String.join(" ", it))
+        .map(line ->
+            line.endsWith("\\")
+                ? line
+                : WORD.matcher(line).results().map(it -> it.group(1)).collect(joining(" ")))
+        .filter(it -> !it.isEmpty())
         .filter(it -> !isLocation(it))
         .toList();
   }

@@ -3,6 +3,7 @@ package heartbeat4j.linux.database.server;
 import heartbeat4j.linux.database.cluster.DiskLayout;
 import heartbeat4j.linux.database.cluster.PathStamp;
 import heartbeat4j.linux.database.cluster.PostgresqlCluster;
+import heartbeat4j.linux.database.settings.AccessFile;
 import heartbeat4j.linux.database.settings.DerivedFiles;
 import heartbeat4j.linux.database.settings.KeepSize;
 import heartbeat4j.linux.threads.Threads;
@@ -31,6 +32,7 @@ public final class SettingsUpdater {
   private List<Object> seen = List.of();
 
   private volatile List<Object> derivedFrom = List.of();
+  private volatile List<PathStamp> ruleFiles = List.of();
 
   public SettingsUpdater(ServerControl control) {
     this.control = control;
@@ -59,9 +61,13 @@ public final class SettingsUpdater {
   private void run(PostgresqlCluster cluster, List<Object> files, long size) {
     try {
       List<Object> inputs = List.of(files, PathStamp.of(cluster.controlFile()));
-      // A reload also applies the edits that the operator has not reloaded, so it needs a reason.
-      if (!inputs.equals(derivedFrom) && new DerivedFiles(cluster.reloaded()).update()) {
-        control.reload(cluster);
+      if (!inputs.equals(derivedFrom) || !PathStamp.areCurrent(ruleFiles)) {
+        List<PathStamp> rules = new AccessFile(cluster.files(), cluster.rulesFile()).findFiles();
+        // A reload also applies the edits that the operator has not reloaded, so it needs a reason.
+        if (new DerivedFiles(cluster.reloaded()).update()) {
+          control.reload(cluster);
+        }
+        ruleFiles = rules;
       }
       derivedFrom = inputs;
     } catch (IOException _) {

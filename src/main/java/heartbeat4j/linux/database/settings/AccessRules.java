@@ -1,12 +1,18 @@
 package heartbeat4j.linux.database.settings;
 
 import heartbeat4j.linux.database.cluster.ConnectionStrings;
+import heartbeat4j.linux.database.settings.AccessFile.Word;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.regex.Matcher;
+import java.util.SequencedSet;
+import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.regex.PatternSyntaxException;
 
 /** Maintains the block of pg_hba.conf that admits the replication role from the nodes only. */
 public final class AccessRules {
@@ -18,11 +24,6 @@ public final class AccessRules {
   private static final Pattern NODE =
       Pattern.compile("(?m)^host replication,postgres " + ROLE + " (\\S+)/[0-9]+ scram-sha-256$");
 
-  /** The groups are the type, databases, users, address with any mask, and method. */
-  private static final Pattern RULE =
-      Pattern.compile(
-          "(?m)^\\h*(host\\w*)\\h+(\\S+)\\h+(\\S+)\\h+(\\S+(?:\\h+\\S*[.:]\\S*)?)\\h+(\\w+)");
-
   private static final String TLS_ONLY = "hostnossl replication,postgres " + ROLE + " %s reject\n";
 
   private AccessRules() {}
@@ -32,13 +33,19 @@ public final class AccessRules {
     return NODE.matcher(rules).results().map(it -> it.group(1)).toList();
   }
 
+  public static String withoutManagedBlock(String rules) {
+    return BLOCK.matcher(rules).replaceAll("");
+  }
+
   /** The first rule that matches applies, so a new block comes first. A former one is not moved. */
-  public static String withManagedBlock(String rules, List<String> addresses, boolean ssl)
-      throws IOException {
-    String operators = BLOCK.matcher(rules).replaceAll("");
+  public static String withManagedBlock(
+      AccessFile file, String rules, List<String> addresses, boolean ssl) throws IOException {
+    String operators = withoutManagedBlock(rules);
     // Turning ssl off by mistake must not end the encryption.
-    boolean usesTls = ssl || rules.contains(TLS_ONLY.formatted("all").strip());
-    StringBuilder text = new StringBuilder(BEGIN).append(encryptionRules(operators, usesTls));
+    Encryption encryption =
+        new Encryption(ssl || rules.contains(TLS_ONLY.formatted("all").strip()));
+    file.parse(operators, encryption::add);
+    StringBuilder text = new StringBuilder(BEGIN).append(encryption.rules());
     for (String address : addresses.stream().distinct().toList()) {
       text.append("host replication,postgres %s %s scram-sha-256\n".formatted(ROLE, host(address)));
     }
@@ -48,25 +55,72 @@ public final class AccessRules {
     return operators.substring(0, start) + text + END + operators.substring(start);
   }
 
-  /**
-   * Repeats the rejections without TLS. Rules with hostssl imply one, unless the role is exempt.
-   */
-  private static String encryptionRules(String operators, boolean usesTls) {
-    StringBuilder text = new StringBuilder();
-    boolean exempt = false;
-    for (Matcher rule = RULE.matcher(operators); rule.find(); ) {
-      boolean coversRole =
-          rule.group(2).matches("(.*,)?(all|replication|postgres)(,.*)?")
-              && rule.group(3).matches("(.*,)?(all|" + ROLE + ")(,.*)?")
-              && !rule.group(4).matches("(127\\.|::1\\b|localhost).*");
-      if (!rule.group(5).equals("reject")) {
-        exempt |= coversRole && !rule.group(1).equals("hostssl");
-      } else if (coversRole && rule.group(1).equals("hostnossl")) {
-        text.append(TLS_ONLY.formatted(rule.group(4)));
+  /** Collects what the operator's rules demand of the role's connections from other hosts. */
+  private static final class Encryption {
+    private final boolean usesTls;
+    private final Set<String> rejections = new LinkedHashSet<>();
+
+    /** The databases, of "replication" and "postgres", to which rules admit the role. */
+    private final Set<String> encrypted = new HashSet<>();
+
+    private final Set<String> plain = new HashSet<>();
+    private boolean hasTlsRule;
+
+    Encryption(boolean usesTls) {
+      this.usesTls = usesTls;
+    }
+
+    void add(List<SequencedSet<Word>> fields) {
+      String type = fields.getFirst().getFirst().text();
+      if (fields.size() < 5 || !type.startsWith("host")) {
+        return;
+      }
+      boolean masked = fields.size() > 5 && fields.get(4).getFirst().text().matches(".*[.:].*");
+      String address = fields.get(3).getFirst() + (masked ? " " + fields.get(4).getFirst() : "");
+      boolean rejects = fields.get(masked ? 5 : 4).getFirst().text().equals("reject");
+      // A rejection counts in case of doubt, unless that would leave no way to connect.
+      boolean inDoubt = rejects && usesTls;
+      List<String> databases = new ArrayList<>();
+      if (covers(fields.get(2), ROLE, inDoubt)
+          && !address.matches("\"?(127\\.|::1\\b|localhost|samehost).*")) {
+        if (fields.get(1).stream().anyMatch(it -> it.text().equals("replication"))) {
+          databases.add("replication");
+        }
+        if (covers(fields.get(1), "postgres", inDoubt)) {
+          databases.add("postgres");
+        }
+      }
+      hasTlsRule |= type.equals("hostssl");
+      if (!rejects && !type.equals("hostgssenc")) {
+        (type.equals("hostssl") ? encrypted : plain).addAll(databases);
+      } else if (rejects && type.equals("hostnossl") && !databases.isEmpty()) {
+        rejections.add(TLS_ONLY.formatted(address));
       }
     }
-    boolean implied = usesTls && !exempt && operators.matches("(?ms).*^\\h*hostssl\\h.*");
-    return implied ? TLS_ONLY.formatted("all") : text.toString();
+
+    /** Only the server knows a group's members, and its regular expressions differ from Java's. */
+    private static boolean covers(Set<Word> words, String name, boolean inDoubt) {
+      return words.stream()
+          .anyMatch(it ->
+              it.text().equals(name)
+                  || (!it.quoted() && List.of("all", "+" + name).contains(it.text()))
+                  || (it.text().startsWith("/") && finds(it.text().substring(1), name))
+                  || (inDoubt && it.text().matches("\\+.+|/.*(\\[\\[|\\\\|\\(\\?).*")));
+    }
+
+    private static boolean finds(String expression, String name) {
+      try {
+        return Pattern.compile(expression).matcher(name).find();
+      } catch (PatternSyntaxException _) {
+        return false;
+      }
+    }
+
+    /** Repeats the rejections. Rules with hostssl imply one, unless the role is exempt. */
+    String rules() {
+      boolean implied = (hasTlsRule && plain.isEmpty()) || !plain.containsAll(encrypted);
+      return usesTls && implied ? TLS_ONLY.formatted("all") : String.join("", rejections);
+    }
   }
 
   private static String host(String address) throws IOException {

@@ -47,8 +47,9 @@ public record DerivedFiles(PostgresqlCluster cluster) {
     Path rulesFile = cluster.rulesFile().toRealPath();
     String rules = cluster.read(rulesFile).orElse("");
     boolean ssl = cluster.config().find("ssl").isPresent() && !cluster.config().isOff("ssl");
+    AccessFile file = new AccessFile(cluster.files(), cluster.rulesFile());
     String wanted =
-        addresses.isEmpty() ? rules : AccessRules.withManagedBlock(rules, addresses, ssl);
+        addresses.isEmpty() ? rules : AccessRules.withManagedBlock(file, rules, addresses, ssl);
     return cluster.update(rulesFile, rules, wanted, "rw-r-----") || changed;
   }
 

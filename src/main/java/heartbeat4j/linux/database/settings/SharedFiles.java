@@ -41,10 +41,6 @@ public record SharedFiles(PostgresqlCluster cluster) {
   /** The driver's files, and those with the word "local" in their names. */
   private static final Pattern HOST_FILE = Pattern.compile("zz-heartbeat.*|(.*[-_.])?local[-_.].*");
 
-  /** A directive or an "@" with which the access rules name a further file. */
-  private static final Pattern RULES_INCLUDE =
-      Pattern.compile("(?m)(?:^\\s*include\\w*\\s+|^[^#\n]*[\\s,]@)\"?([^\\s\",#]+)");
-
   /** The settings that say which role the server has, or where its recovery ends. */
   private static final Pattern ROLE_SETTING =
       Pattern.compile("primary_(conninfo|slot_name)|synchronous_standby_names|recovery_target.*");
@@ -74,14 +70,7 @@ public record SharedFiles(PostgresqlCluster cluster) {
     List<Path> paths = new ArrayList<>();
     cluster.config().stamps().forEach(it -> paths.add(it.path()));
     for (Path rules : List.of(pathOf(RULES), pathOf(USER_MAPS))) {
-      paths.add(rules);
-      for (var include : RULES_INCLUDE.matcher(cluster.read(rules).orElse("")).results().toList()) {
-        Path path = rules.resolveSibling(include.group(1)).normalize();
-        paths.addAll(
-            Files.isDirectory(path)
-                ? PostgresqlConfig.listIncludedDirectory(cluster.files(), path)
-                : List.of(path));
-      }
+      new AccessFile(cluster.files(), rules).findFiles().forEach(it -> paths.add(it.path()));
     }
     return paths.stream().distinct().filter(it -> isShared(it) && !Files.isDirectory(it)).toList();
   }
