@@ -26,11 +26,15 @@ class HelperProcessTest {
   }
 
   @Test
-  void outputBeyondTheLimitIsDiscarded() throws IOException {
-    HelperProcess.Result result = shell("head -c 1200000 /dev/zero").run(LONG);
+  void outputBeyondTheLimitIsAFailure() throws IOException {
+    String print = "head -c %d /dev/zero";
+    int limit = HelperProcess.OUTPUT_BYTES_MAX;
 
-    assertEquals(0, result.exitCode());
-    assertEquals(HelperProcess.OUTPUT_BYTES_MAX, result.output().length());
+    assertEquals(limit, shell(print.formatted(limit)).run(LONG).output().length());
+    assertThrows(IOException.class, () -> shell(print.formatted(limit + 1)).run(LONG));
+    HelperProcess longLine = shell(print.formatted(limit + 1) + "; echo; echo more");
+    assertThrows(IOException.class, () -> longLine.forEachLine(_ -> {}).run(LONG));
+    assertEquals("1\n", shell(print.formatted(2 * limit) + " >&2; echo 1").run(LONG).output());
   }
 
   @Test

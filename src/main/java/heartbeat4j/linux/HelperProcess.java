@@ -21,7 +21,10 @@ import java.util.function.Consumer;
  * A process that the host refuses is an {@link IOException}, whichever resource is missing.
  */
 public final class HelperProcess {
-  /** Further output of a stream, or of a line for {@link #forEachLine}, is discarded. */
+  /**
+   * More output, or a longer line for {@link #forEachLine}, fails the run once the program has
+   * ended. Further errors are discarded, because they only explain the exit code.
+   */
   static final int OUTPUT_BYTES_MAX = 1 << 20;
 
   /** The pipes are polled, because a blocking read has no timeout and would need a thread. */
@@ -93,7 +96,8 @@ public final class HelperProcess {
   /**
    * Runs the program until it exits.
    *
-   * @throws IOException if it cannot be run, or was killed at the timeout or on an interrupt
+   * @throws IOException if it cannot be run, prints too much, or was killed at the timeout or on an
+   *     interrupt
    */
   public Result run(Duration timeout) throws IOException {
     Process process = start();
@@ -174,6 +178,9 @@ public final class HelperProcess {
         busy = readAvailable(output, text, lineConsumer);
         busy |= readAvailable(process.getErrorStream(), errors, Optional.empty());
       }
+      if (text.length() > OUTPUT_BYTES_MAX) {
+        throw new IOException(program + " printed more than " + (OUTPUT_BYTES_MAX >> 20) + " MiB");
+      }
       lineConsumer.filter(_ -> !text.isEmpty()).ifPresent(it -> it.accept(text.toString()));
       return new Result(process.exitValue(), text.toString(), errors.toString());
     } catch (InterruptedException _) {
@@ -201,18 +208,20 @@ public final class HelperProcess {
         });
   }
 
-  /** Returns whether there was anything to read and keep. */
+  /** Returns whether there was anything to read and keep. A text beyond the limit stays so. */
   private static boolean readAvailable(
       InputStream stream, StringBuilder text, Optional<Consumer<String>> lines) throws IOException {
     boolean kept = false;
     for (byte next : stream.readNBytes(Math.min(stream.available(), OUTPUT_BYTES_MAX))) {
+      if (text.length() > OUTPUT_BYTES_MAX) {
+        break;
+      }
+      kept = true;
       if (next == '\n' && lines.isPresent()) {
         lines.get().accept(text.toString());
         text.setLength(0);
-        kept = true;
-      } else if (text.length() < OUTPUT_BYTES_MAX) {
+      } else {
         text.append((char) (next & 0xff));
-        kept = true;
       }
     }
     return kept;

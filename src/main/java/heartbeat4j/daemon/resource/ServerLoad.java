@@ -6,6 +6,7 @@ import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.URI;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -30,8 +31,8 @@ final class ServerLoad {
     // Other servers may listen on the same port of other addresses.
     String address = url.getHost() + ":" + port;
     String local = sockets("state listening src " + address).isEmpty() ? ":" + port : address;
-    List<String> accepted = sockets("state established state close-wait src " + local);
-    long served = accepted.stream().filter(it -> it.matches("ESTAB +0 .*")).count();
+    List<Boolean> accepted = sockets("state established state close-wait src " + local);
+    long served = accepted.stream().filter(it -> it).count();
     return served >= CLIENTS_MIN && 2 * served > accepted.size();
   }
 
@@ -44,12 +45,17 @@ final class ServerLoad {
     }
   }
 
-  private static List<String> sockets(String filter) {
+  /** For each socket, whether it is open and has been read; none if the query fails. */
+  private static List<Boolean> sockets(String filter) {
+    List<Boolean> sockets = new ArrayList<>();
     return HelperProcess.of(("ss -Htne " + filter).split(" "))
+        .forEachLine(line -> {
+          if (!line.contains("ino:0")) { // It has been accepted.
+            sockets.add(line.matches("ESTAB +0 .*"));
+          }
+        })
         .query(QUERY_MAX)
-        .orElse("")
-        .lines()
-        .filter(it -> !it.contains("ino:0")) // Not accepted yet.
-        .toList();
+        .map(_ -> sockets)
+        .orElse(List.of());
   }
 }

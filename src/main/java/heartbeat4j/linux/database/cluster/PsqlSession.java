@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 public final class PsqlSession implements AutoCloseable {
   private static final String END = "end of answer";
 
-  /** Further lines of one answer are discarded. */
+  /** An answer with more lines ends the session. */
   private static final int LINES_MAX = 10_000;
 
   private final Process process;
@@ -143,6 +143,9 @@ public final class PsqlSession implements AutoCloseable {
           lines = new ArrayList<>();
         } else if (lines.size() < LINES_MAX) {
           lines.add(line);
+        } else {
+          close();
+          throw new IOException("its answer has more than " + LINES_MAX + " lines");
         }
       }
       lines = new String(errors.readAllBytes(), UTF_8).lines().toList();
