@@ -46,7 +46,7 @@ class ReadinessChecksIT extends ServerPair {
     bob.configure("shared_preload_libraries = 'auto_explain, absent'\n");
     awaitTrue(
         "the library is named",
-        () -> bob.inspect().readiness().unmet().toString().contains("/absent"));
+        () -> bob.inspect().readiness().unmet().toString().contains("names absent"));
 
     bob.configure("shared_buffers = 7TB\n");
     awaitTrue(
@@ -65,6 +65,78 @@ class ReadinessChecksIT extends ServerPair {
 
     Files.writeString(rulesOf(bob), "host all all 10.0.0.0/8 md55\n", StandardOpenOption.APPEND);
     assertContains("md55", awaitUnmet(bob, UnmetCondition.Kind.RESTART_WOULD_FAIL).cause());
+  }
+
+  @Test
+  void settingsThatChangeHowSqlIsReadOrPrintedAffectNoCheck() throws IOException {
+    alice.sql("CREATE DATABASE latin ENCODING LATIN2 LOCALE 'C' TEMPLATE template0");
+    String settings =
+        """
+        shared_preload_libraries = auto_explain
+        standard_conforming_strings = off
+        backslash_quote = off
+        array_nulls = off
+        transform_null_equals = on
+        quote_all_identifiers = on
+        bytea_output = escape
+        client_encoding = SJIS
+        DateStyle = German
+        temp_file_limit = 0
+        work_mem = 64kB
+        lock_timeout = 1
+        """;
+    Files.writeString(
+        rulesOf(bob),
+        "host shop shop 192.0.2.0/24 md5\n".repeat(20_000),
+        StandardOpenOption.APPEND);
+    bob.configure("shared_preload_libraries = auto_explain\n");
+    bob.done(new DriverOperation.Stop());
+    bob.follow(alice);
+    awaitReady(bob);
+    Long rules = bob.inspect().readiness().checksums().get(ServerReadiness.Aspect.RULES);
+    alice.sql("ALTER ROLE heartbeat_replication SET search_path = public, pg_catalog");
+    alice.sql("CREATE FUNCTION public.pg_is_in_recovery() RETURNS bool RETURN true");
+
+    bob.configure(settings);
+    bob.done(new DriverOperation.Stop());
+    bob.follow(alice);
+
+    awaitReady(bob);
+    assertEquals(rules, bob.inspect().readiness().checksums().get(ServerReadiness.Aspect.RULES));
+    bob.done(new DriverOperation.Compare(alice.source()));
+    bob.promote();
+  }
+
+  @Test
+  void librariesAndExtensionsAreSearchedForInTheServersPaths() throws IOException {
+    Path own = Files.createDirectories(directory.resolve("own/extension")).getParent();
+    String libdir = alice.sql("SELECT setting FROM pg_config WHERE name = 'PKGLIBDIR'");
+    Path library = Files.copy(Path.of(libdir, "auto_explain.so"), own.resolve("own.so"));
+    boolean hasControlPath = bob.instance.version() >= 18;
+    alice.sql(
+        """
+        CREATE FUNCTION f() RETURNS language_handler LANGUAGE c
+          AS '$libdir/plpgsql', 'plpgsql_call_handler';
+        UPDATE pg_proc SET probin = '%sown' WHERE proname = 'f'
+        """
+            .formatted(hasControlPath ? "$libdir/" : ""));
+    assertContains("own", awaitCatalogFaults(1));
+    String paths = "dynamic_library_path = '$libdir:%s'\n".formatted(own);
+    if (hasControlPath) {
+      alice.sql("UPDATE pg_extension SET extname = 'own'");
+      awaitCatalogFaults(2);
+      Files.createFile(own.resolve("extension/own.control"));
+      paths += "extension_control_path = '%s:$system'\n".formatted(own);
+    }
+
+    bob.configure(paths + "shared_preload_libraries = own\n");
+    bob.done(new DriverOperation.Stop());
+    bob.follow(alice);
+    awaitReady(bob);
+
+    Files.delete(library);
+    assertContains("own", awaitCatalogFaults(1));
+    assertContains("names own", awaitUnmet(bob, UnmetCondition.Kind.RESTART_WOULD_FAIL).cause());
   }
 
   @Test
@@ -267,8 +339,7 @@ class ReadinessChecksIT extends ServerPair {
 
     Files.writeString(
         rulesOf(alice), "host shop shop 192.0.2.0/24 md5\n", StandardOpenOption.APPEND);
-    awaitTrue(
-        "the rules differ", () -> differences().contains(ServerReadiness.Aspect.ACCESS_RULES));
+    awaitTrue("the rules differ", () -> differences().contains(ServerReadiness.Aspect.RULES));
 
     Files.writeString(
         rulesOf(bob),

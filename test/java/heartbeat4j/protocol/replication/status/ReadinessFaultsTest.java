@@ -80,9 +80,9 @@ class ReadinessFaultsTest {
   @Test
   void differenceWarnsButPreventsNoTakeover() {
     cluster
-        .checksum(ALICE, Aspect.ACCESS_RULES, 1)
+        .checksum(ALICE, Aspect.RULES, 1)
         .checksum(ALICE, Aspect.LISTENER, 1)
-        .checksum(BOB, Aspect.ACCESS_RULES, 2);
+        .checksum(BOB, Aspect.RULES, 2);
 
     assertEquals(Code.DATABASE_NODES_DIFFER, onlyProblem().code());
     assertTrue(onlyProblem().text().contains("pg_hba.conf"));

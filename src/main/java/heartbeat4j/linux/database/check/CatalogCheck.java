@@ -51,23 +51,30 @@ final class CatalogCheck {
   /** psql prints this itself, so it does not follow the server's lc_messages. */
   private static final Pattern FAILED_STATEMENT = Pattern.compile("STATEMENT: +(.*)");
 
-  /** Prints what is missing; a collation or dictionary that does not work causes an error. */
+  /**
+   * Prints what is missing; a collation or dictionary that does not work causes an error. Since
+   * version 18, the server also searches its path for a function's library in $libdir.
+   */
   private static final String SCRIPT =
       """
       SELECT DISTINCT 'missing', 'the library ' || probin FROM
-        (SELECT DISTINCT probin FROM pg_proc WHERE prolang = 13 AND oid >= 16384) libraries,
-        replace(probin, '$libdir', :'libdir') file
-      WHERE file LIKE '/%' AND pg_stat_file(file || '.so', true) IS NULL
-        AND pg_stat_file(file, true) IS NULL
+        (SELECT DISTINCT probin, CASE WHEN current_setting('server_version_num')::int < 180000
+          THEN probin ELSE regexp_replace(probin, '^[$]libdir/(?=[^/]*$)', '') END AS library
+          FROM pg_proc WHERE prolang = 13 AND oid >= 16384) libraries
+      WHERE LACKS_LIBRARY
       UNION ALL SELECT 'missing', 'the extension ' || extname FROM pg_extension
-      WHERE current_setting('server_version_num')::int < 180000
-        AND pg_stat_file(:'sharedir' || '/extension/' || extname || '.control', true) IS NULL
+      WHERE LACKS_EXTENSION
       ORDER BY 2 DESC;
       SELECT format('SELECT ''a'' < ''b'' COLLATE %s', refobjid::regcollation) FROM pg_depend
       WHERE refclassid = 'pg_collation'::regclass
       UNION SELECT format('SELECT ts_lexize(%s, ''a'') IS NULL', oid) FROM pg_ts_dict
       WHERE oid >= 16384 AND dicttemplate < 16384 \\gexec
-      """;
+      """
+          .replace(
+              "LACKS_LIBRARY",
+              SearchPaths.lacksLibrary(
+                  "library", "current_setting('dynamic_library_path')", ":'libdir'"))
+          .replace("LACKS_EXTENSION", SearchPaths.lacksExtension("extname", ":'sharedir'"));
 
   private static final String DIRECTORIES =
       """

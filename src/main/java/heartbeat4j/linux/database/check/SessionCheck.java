@@ -73,23 +73,24 @@ public record SessionCheck(
             WHERE type <> 'local' AND 'replication' = ANY (database) AND auth_method <> 'reject'
               AND CASE WHEN netmask IS NULL THEN true WHEN family(netmask::inet) = family(own)
                 THEN address::inet & netmask::inet = own & netmask::inet END);
-          SELECT 'ACCESS_RULES', type, database, user_name, address, netmask, auth_method, options
-          FROM pg_hba_file_rules WHERE type IS NOT NULL;
-          SELECT 'ACCESS_RULES', map_name, sys_name, pg_username FROM pg_ident_file_mappings;
+          SELECT 'RULES', sha256(textsend(array_agg((type, database, user_name, address, netmask,
+            auth_method, options))::text)) FROM pg_hba_file_rules WHERE type IS NOT NULL;
+          SELECT 'RULES', sha256(textsend(array_agg((map_name, sys_name, pg_username))::text))
+          FROM pg_ident_file_mappings;
           SELECT 'LISTENER', current_setting('port'), current_setting('ssl'),
             current_setting('listen_addresses');
           WITH files AS (SELECT DISTINCT ON (1) lower(name) AS name, setting FROM pg_file_settings
             ORDER BY 1, seqno DESC),
-          needed AS (SELECT name, replace(regexp_replace(library, '^([^/]*)$', '$libdir/\\1'),
-              '$libdir', (SELECT setting FROM pg_config WHERE name = 'PKGLIBDIR')) AS file
-            FROM files, regexp_split_to_table(setting, ',') item, btrim(item, ' "') library
-            WHERE name = 'shared_preload_libraries' AND library <> ''
-              AND current_setting('dynamic_library_path') = '$libdir'
+          path AS (SELECT coalesce((SELECT setting FROM files WHERE name = 'dynamic_library_path'),
+            '$libdir') AS places, setting AS libdir FROM pg_config WHERE name = 'PKGLIBDIR'),
+          missing AS (SELECT name, library AS file
+            FROM files, path, string_to_table(setting, ',') item, btrim(item, ' "') library
+            WHERE name = 'shared_preload_libraries' AND library <> '' AND %s
             UNION ALL SELECT name, current_setting(name)
             FROM unnest('{ssl_cert_file,ssl_key_file}'::text[]) name
-            WHERE EXISTS (SELECT FROM files WHERE name = 'ssl' AND setting ~* '^(on|t|y|1)'))
-          SELECT 'file', name || ' names ' || file || ', which does not exist' FROM needed
-          WHERE pg_stat_file(file, true) IS NULL AND pg_stat_file(file || '.so', true) IS NULL
+            WHERE EXISTS (SELECT FROM files WHERE name = 'ssl' AND setting ~* '^(on|t|y|1)')
+              AND pg_stat_file(current_setting(name), true) IS NULL)
+          SELECT 'file', name || ' names ' || file || ', which does not exist' FROM missing
           UNION ALL SELECT 'SESSION_SETTINGS', string_agg(translate(
             coalesce(files.setting, boot_val), ' ', ''), ';' ORDER BY name)
           FROM pg_settings LEFT JOIN files USING (name) WHERE name IN ('search_path',
@@ -121,7 +122,7 @@ public record SessionCheck(
   public Findings run() throws IOException {
     String address = members.host().orElse("").replaceFirst("%.*", "");
     String query =
-        QUERY.formatted(address)
+        QUERY.formatted(address, SearchPaths.lacksLibrary("library", "places", "libdir"))
             + SettingConflicts.WITH_MEMORY
             + SettingConflicts.WITH_DATA
             + SettingConflicts.WITH_REPLICATION.formatted(address)
@@ -149,8 +150,7 @@ public record SessionCheck(
               case SETTINGS -> values;
               case LISTENER ->
                   select(rows, aspect.name()).stream().map(SessionCheck::countAddresses).toList();
-              case PASSWORD, ACCESS_RULES, SESSION_SETTINGS, COLLATIONS ->
-                  select(rows, aspect.name());
+              case PASSWORD, RULES, SESSION_SETTINGS, COLLATIONS -> select(rows, aspect.name());
             };
         checksums.put(aspect, checksum(key.get(), facts.toString()));
       }

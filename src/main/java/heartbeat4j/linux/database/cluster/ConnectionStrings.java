@@ -13,15 +13,29 @@ public final class ConnectionStrings {
   private static final Pattern ADDRESS = Pattern.compile("\\[?([\\w.:%-]+)]?:([0-9]{1,5})");
   private static final Pattern HOST_AND_PORT = Pattern.compile("host=(\\S+) port=([0-9]+) ");
 
-  /** Overrides the operator's settings that would log or slow down the driver's sessions. */
+  /**
+   * Overrides the operator's settings that change how SQL is read, run or printed. They outrank
+   * those of the server, a role and a database. With SQL_ASCII, the server converts no text.
+   */
+  private static final String OPTIONS =
+      "-c standard_conforming_strings=on -c backslash_quote=safe_encoding -c array_nulls=on"
+          + " -c transform_null_equals=off -c search_path=pg_catalog -c role=none"
+          + " -c default_transaction_read_only=off"
+          + " -c default_transaction_isolation=read\\ committed"
+          + " -c statement_timeout=0 -c lock_timeout=0 -c idle_session_timeout=0"
+          + " -c idle_in_transaction_session_timeout=0 -c jit=off -c work_mem=4MB"
+          + " -c plan_cache_mode=auto -c max_parallel_workers_per_gather=0"
+          + " -c stats_fetch_consistency=cache -c client_encoding=SQL_ASCII"
+          + " -c client_min_messages=error -c quote_all_identifiers=off -c bytea_output=hex"
+          + " -c DateStyle=ISO,MDY -c IntervalStyle=postgres -c TimeZone=GMT"
+          + " -c extra_float_digits=1";
+
+  /** Further ones that only a superuser may set, mostly to keep the sessions out of the log. */
   private static final String LOCAL_OPTIONS =
-      "-c log_statement=none -c log_duration=off -c log_min_duration_statement=-1"
+      " -c log_statement=none -c log_duration=off -c log_min_duration_statement=-1"
           + " -c log_min_duration_sample=-1 -c log_transaction_sample_rate=0"
           + " -c log_replication_commands=off -c log_min_messages=fatal"
-          + " -c log_min_error_statement=panic -c client_min_messages=error"
-          + " -c jit=off"
-          + " -c role=none -c search_path=pg_catalog -c default_transaction_read_only=off"
-          + " -c default_transaction_isolation=read\\ committed";
+          + " -c log_min_error_statement=panic -c lc_messages=C -c temp_file_limit=-1";
 
   /** A rewind or copy has no time limit, so TCP must detect a source that has lost power. */
   private static final String KEEPALIVES =
@@ -37,7 +51,7 @@ public final class ConnectionStrings {
             quote(postmaster.socketDirectory()),
             postmaster.port(),
             quote("heartbeat (monitor)"),
-            quote(LOCAL_OPTIONS + " " + withoutTimeouts(postmaster.version())));
+            quote(options(postmaster.version()) + LOCAL_OPTIONS));
   }
 
   /** The value of primary_conninfo. */
@@ -50,14 +64,13 @@ public final class ConnectionStrings {
   public static String source(PostgresqlInstance instance, String address) throws IOException {
     return remote(instance, address)
         + " dbname=postgres application_name='heartbeat (copy)' options="
-        + quote(withoutTimeouts(instance.version()))
+        + quote(options(instance.version()))
         + KEEPALIVES;
   }
 
   /** A server refuses a connection with a setting that it does not know. */
-  private static String withoutTimeouts(int version) {
-    return "-c statement_timeout=0 -c idle_session_timeout=0"
-        + (version >= 17 ? " -c transaction_timeout=0" : "");
+  private static String options(int version) {
+    return OPTIONS + (version >= 17 ? " -c transaction_timeout=0" : "");
   }
 
   private static String remote(PostgresqlInstance instance, String address) throws IOException {

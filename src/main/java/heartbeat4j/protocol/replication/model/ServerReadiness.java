@@ -31,7 +31,8 @@ public record ServerReadiness(
   public enum Aspect {
     /** The key of the other checksums, so they cannot be compared if it differs. */
     PASSWORD,
-    ACCESS_RULES,
+    /** Release 4.5.0 sends another checksum of the rules, as ACCESS_RULES. */
+    RULES,
     LISTENER,
     SESSION_SETTINGS,
     COLLATIONS,

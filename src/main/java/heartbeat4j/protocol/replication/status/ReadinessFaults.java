@@ -106,7 +106,7 @@ record ReadinessFaults(DatabaseFacts facts) {
               nodes + " have different replication passwords",
               "copy heartbeat.pgpass in PostgreSQL's configuration directory from %s to %s"
                   .formatted(primary, node));
-      case ACCESS_RULES ->
+      case RULES ->
           new Diagnosis(
               differ,
               "the rules in pg_hba.conf or pg_ident.conf differ between " + nodes,
