@@ -1,5 +1,5 @@
 /*
- * Rules R1 to R8 of src/site/markdown/developers/replication-protocol.md, which also explains the
+ * Rules R1 to R9 of src/site/markdown/developers/replication-protocol.md, which also explains the
  * abstractions, over a record that changes atomically.
  *
  * Any node may try to start at any time, and may forget what it was doing after any step. That
@@ -8,6 +8,7 @@
  *   -DN=2, -DN=3      the number of data nodes
  *   -DCOMMITS=...     the number of commits
  *   -DPROMOTIONS=...  the number of promotions; together with the commits at most 8
+ *   -DHANGS           a server may be killed within a write, which it completes at any later time
  *   -DWITHOUT=...     removes one rule, which must produce a counterexample
  */
 
@@ -22,6 +23,7 @@
 #define R7_STOP_FIRST    9
 #define R8_VERSION       10
 #define R8_NOT_PROMOTED  11
+#define R9_SURVIVORS     12
 
 #ifndef WITHOUT
 #define WITHOUT 0
@@ -67,6 +69,15 @@ byte position[N];
  */
 byte claimed_from[N];
 
+#ifdef HANGS
+/* Killed processes are stuck in the kernel. When they return, they leave this log on the disk. */
+bool stuck[N];
+byte late_wal[N];
+#define USABLE(n) (!stuck[n] || !RULE(R9_SURVIVORS))
+#else
+#define USABLE(n) true
+#endif
+
 /* What an observer of all nodes knows. */
 byte entries;        /* how many commits and promotions have happened */
 byte promotions;     /* the entries that are promotions */
@@ -86,7 +97,7 @@ bool duplicate;
 #define TIMELINE(n)  SIZE(wal[n] & promotions)
 
 /* A server that is stopped outside R7 is one that takes no step. */
-#define RUNS_AS(n, role) (data[n] == role && step[n] < STOPPED)
+#define RUNS_AS(n, role) (data[n] == role && step[n] < STOPPED && USABLE(n))
 #define MISSING(r, p)    (wal[p] & ~wal[r])
 #define IS_PREFIX(r, p)  (MISSING(p, r) == 0 && (MISSING(r, p) == 0 || LOWEST(MISSING(r, p)) > wal[r]))
 
@@ -148,6 +159,20 @@ end:
     :: d_step { /* A client commits. */
         RUNS_AS(self, PRIMARY_DATA) && entries - SIZE(promotions) < COMMITS -> append(); observe()
     }
+#ifdef HANGS
+    :: d_step { /* R9: the stop succeeds. A primary may be in the middle of a commit. */
+        !stuck[self] && data[self] != DAMAGED_DATA ->
+        late_wal[self] = wal[self];
+        if
+        :: data[self] == PRIMARY_DATA && entries - SIZE(promotions) < COMMITS ->
+            late_wal[self] = wal[self] | BIT(entries);
+            entries++
+        :: else
+        fi;
+        stuck[self] = true
+    }
+    :: d_step { stuck[self] -> wal[self] = late_wal[self]; late_wal[self] = 0; stuck[self] = false; observe() }
+#endif
     :: d_step { /* R1 and R3 */
         step[self] == IDLE && data[self] == REPLICA_DATA && (NAMED(self) || !RULE(R3_REFUSE)) ->
         if
@@ -162,7 +187,7 @@ end:
     }
     :: d_step { step[self] == TAKEN_OVER -> required[self] = NOBODY; step[self] = PROMOTING }
     :: d_step {
-        step[self] == PROMOTING && SIZE(promotions) < PROMOTIONS ->
+        step[self] == PROMOTING && SIZE(promotions) < PROMOTIONS && USABLE(self) ->
         promotions = promotions | BIT(entries);
         append();
         duplicate = HAS(timelines, TIMELINE(self));
@@ -219,7 +244,7 @@ end:
         forget()
     }
     :: d_step { /* R6 turns a stopped primary into a replica, possibly by an outdated record. */
-        step[self] == IDLE && data[self] == PRIMARY_DATA ->
+        step[self] == IDLE && data[self] == PRIMARY_DATA && USABLE(self) ->
         data[self] = REPLICA_DATA;
         required[self] = NOBODY;
         observe()
@@ -239,7 +264,7 @@ end:
     :: d_step { step[self] == READ_EARLY -> step[self] = REWINDING }
 #endif
     :: d_step { /* A rewind or copy makes the data unusable until it has ended. */
-        step[self] == REWINDING && data[self] != DAMAGED_DATA && peer[self] != self ->
+        step[self] == REWINDING && data[self] != DAMAGED_DATA && peer[self] != self && USABLE(self) ->
         data[self] = DAMAGED_DATA;
         wal[self] = 0;
         required[self] = NOBODY;

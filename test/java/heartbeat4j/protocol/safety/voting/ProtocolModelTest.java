@@ -127,6 +127,7 @@ class ProtocolModelTest {
     "epochs.pml, BEFORE=1 AFTER=2, 31879",
     "epochs.pml, BEFORE=0 AFTER=1 AGAIN=2, 63206",
     "replication.pml, N=2 COMMITS=2 PROMOTIONS=2, 35646",
+    "replication.pml, N=2 COMMITS=2 PROMOTIONS=2 HANGS, 142307",
     "replication.pml, N=3 COMMITS=1 PROMOTIONS=2, 463388"
   })
   void noReachableStateForksTheRecordOrLosesACommit(String model, String macros, int states)
@@ -180,7 +181,8 @@ class ProtocolModelTest {
     "replication.pml, N=2 COMMITS=2 PROMOTIONS=2, R7_READ, lost",
     "replication.pml, N=2 COMMITS=2 PROMOTIONS=2, R7_STOP_FIRST, lost",
     "replication.pml, N=2 COMMITS=2 PROMOTIONS=2, R8_VERSION, lost",
-    "replication.pml, N=2 COMMITS=2 PROMOTIONS=2, R8_NOT_PROMOTED, lost"
+    "replication.pml, N=2 COMMITS=2 PROMOTIONS=2, R8_NOT_PROMOTED, lost",
+    "replication.pml, N=2 COMMITS=2 PROMOTIONS=2 HANGS, R9_SURVIVORS, lost"
   })
   void removingAReplicationRuleViolatesItsProperty(
       String model, String macros, String rule, String violation)
