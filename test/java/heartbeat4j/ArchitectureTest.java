@@ -308,6 +308,7 @@ class ArchitectureTest {
         Set.of(
             "ClusterProcesses.named",
             "Entry.read",
+            "DiskProbe.countWrites",
             "ServerPackage.isDpkgWorking",
             "DiskLayout.findMountInTheWay",
             "PostgresqlSetup.disableAutomaticStarts"),

@@ -46,6 +46,15 @@ class HelperProcessTest {
   }
 
   @Test
+  void programThatUsesNoCpuTimeEndsAtItsIdleLimit() {
+    HelperProcess program = HelperProcess.of("sleep", "600").withIdleLimit(Duration.ofMillis(50));
+
+    IOException failure = assertThrows(IOException.class, () -> program.run(LONG));
+
+    assertEquals("a program has made no progress for 0 s", failure.getMessage());
+  }
+
+  @Test
   void childThatKeepsThePipeOpenDoesNotDelayTheResult() throws IOException {
     long child = Long.parseLong(shell("sleep 600 & echo $!").run(LONG).text().strip());
 

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Creates all processes of the product, and runs helper programs with a timeout and bounded output.
@@ -31,6 +32,7 @@ public final class HelperProcess {
   private static final Duration POLL = Duration.ofMillis(10);
 
   private final ProcessBuilder builder;
+  private Optional<Duration> idleMax = Optional.empty();
   private Optional<byte[]> input = Optional.empty();
   private Optional<Consumer<String>> lineConsumer = Optional.empty();
 
@@ -73,6 +75,12 @@ public final class HelperProcess {
   /** Without this, {@link #run} gives the program empty input. */
   public HelperProcess withInput(byte[] bytes) {
     input = Optional.of(bytes.clone());
+    return this;
+  }
+
+  /** Makes {@link #run} fail after such a period in which the program has used no CPU time. */
+  public HelperProcess withIdleLimit(Duration period) {
+    idleMax = Optional.of(period);
     return this;
   }
 
@@ -170,9 +178,20 @@ public final class HelperProcess {
       sendInput(process);
       boolean exited = false;
       boolean busy = false;
+      long sampledAt = start;
+      long cpuNanos = -1;
       while (!exited || busy) {
         if (System.nanoTime() - start >= timeout.toNanos() && process.isAlive()) {
           throw new IOException(program + " timed out after " + timeout.toSeconds() + " s");
+        }
+        if (idleMax.isPresent() && System.nanoTime() - sampledAt >= idleMax.get().toNanos()) {
+          long before = cpuNanos;
+          cpuNanos = cpuNanosOf(process);
+          sampledAt = System.nanoTime();
+          if (cpuNanos == before && process.isAlive()) {
+            throw new IOException(
+                "a program has made no progress for %d s".formatted(idleMax.get().toSeconds()));
+          }
         }
         exited = process.waitFor(busy ? Duration.ZERO : POLL);
         busy = readAvailable(output, text, lineConsumer);
@@ -189,6 +208,12 @@ public final class HelperProcess {
     } finally {
       kill(process);
     }
+  }
+
+  private static long cpuNanosOf(Process process) {
+    return Stream.concat(Stream.of(process.toHandle()), process.descendants())
+        .mapToLong(it -> it.info().totalCpuDuration().orElse(Duration.ZERO).toNanos())
+        .sum();
   }
 
   private void sendInput(Process process) throws IOException {

@@ -389,7 +389,7 @@ class PostgresqlFormatsTest {
         new ArrayList<>(
             List.of(
                 "server|f|0/40|16777216 8192|f|||3|731:731:|on|\"bob\"|||731|latest|2027-01-04"
-                    + " 10:00:00+00"));
+                    + " 10:00:00+00|f"));
     for (String sender : senders) {
       lines.add("sender|" + sender);
     }

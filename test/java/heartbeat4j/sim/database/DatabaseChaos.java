@@ -60,6 +60,7 @@ public final class DatabaseChaos {
     repeat(4, 10, "OPERATOR may restore a backup", restores::restoreAtRandom);
     repeat(6, 8, "OPERATOR may remove its line and put it back", this::retireCopy);
     repeat(3, 4, "CLIENTS CHANGE synchronous_commit", _ -> database.setUnwaitedShare(anyShare()));
+    repeat(6, 10, "DISK HANGS", it -> it.hangDiskUntil(soon() + random.nextLong(40 * SECOND)));
   }
 
   private void beginHostConditions() {

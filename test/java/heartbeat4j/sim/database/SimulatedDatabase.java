@@ -128,6 +128,7 @@ public final class SimulatedDatabase {
         dataNodes,
         options.alone(),
         options.timeout(),
+        Duration.ofSeconds(30),
         options.rewind(),
         suspended);
   }

@@ -53,6 +53,10 @@ final class SimulatedDriver {
   }
 
   private void perform(DriverOperation operation, Consumer<Outcome> finish) {
+    if (server.diskHangs() && needsDisk(operation)) {
+      awaitDisk(operation, finish);
+      return;
+    }
     switch (operation) {
       case DriverOperation.Require(Requirement requirement) ->
           finish.accept(canStore(requirement) ? require(requirement) : UNWRITABLE);
@@ -60,6 +64,10 @@ final class SimulatedDriver {
           finish.accept(canWrite() ? outcome(server.isRunning()) : UNWRITABLE);
       case DriverOperation.Start _ -> finish.accept(start());
       case DriverOperation.Stop _ -> stop(finish);
+      case DriverOperation.Kill _ -> {
+        server.crash();
+        finish.accept(Outcome.DONE);
+      }
       case DriverOperation.Promote _ -> finish.accept(outcome(server.promote()));
       case DriverOperation.Checkpoint _ -> checkpoint(finish);
       case DriverOperation.Follow(String address) -> finish.accept(follow(address));
@@ -71,6 +79,23 @@ final class SimulatedDriver {
           finish.accept(find(source).map(this::compare).orElse(NO_SOURCE));
       case DriverOperation.Rewind(Source source) -> rewind(source, finish);
       case DriverOperation.Copy(Source source) -> copy(source, finish);
+    }
+  }
+
+  private static boolean needsDisk(DriverOperation operation) {
+    return !(operation instanceof DriverOperation.Require
+        || operation instanceof DriverOperation.Detach
+        || operation instanceof DriverOperation.Kill);
+  }
+
+  /** The operation is abandoned once the hang is known, and a stop then kills the server. */
+  private void awaitDisk(DriverOperation operation, Consumer<Outcome> finish) {
+    if (!server.isDiskHangKnown()) {
+      host.schedule(100 * MILLISECOND, () -> perform(operation, finish));
+    } else if (operation instanceof DriverOperation.Stop) {
+      perform(new DriverOperation.Kill(), finish);
+    } else {
+      finish.accept(new Outcome.Failed("the disk hangs"));
     }
   }
 
@@ -157,7 +182,7 @@ final class SimulatedDriver {
   }
 
   private Outcome beginTimeline(long lastTimeline) {
-    if (server.isRunning() || !server.directory().isUsable()) {
+    if (server.isRunning() || !server.directory().isUsable() || server.diskHangs()) {
       return outcome(false);
     }
     server.directory().beginTimelineAfter(lastTimeline);

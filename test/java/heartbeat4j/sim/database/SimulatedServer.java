@@ -10,6 +10,7 @@ import heartbeat4j.protocol.replication.model.DatabaseState.Activity;
 import heartbeat4j.protocol.replication.model.DatabaseState.Data;
 import heartbeat4j.protocol.replication.model.LogPosition;
 import heartbeat4j.protocol.replication.model.Requirement;
+import heartbeat4j.protocol.replication.model.UnmetCondition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -80,6 +81,11 @@ public final class SimulatedServer {
   private long portBlockedUntil;
   private long recoveryEndsAt;
   private long replayedAt;
+  private long diskHangsSince;
+  private long diskHangsUntil;
+
+  /** Set while killed processes are stuck in a write, which they complete when the disk returns. */
+  private boolean hasSurvivors;
 
   /** It keeps the server from streaming. A test sets it, and a comparison clears it. */
   private boolean awaitsRestOfRecord;
@@ -167,11 +173,37 @@ public final class SimulatedServer {
         });
   }
 
+  /** As {@link #later}, for a task that writes to the data's disk. */
+  void onDisk(long delay, Runnable task) {
+    later(
+        delay,
+        () -> {
+          if (diskHangs()) {
+            onDisk(100 * MILLISECOND, task);
+          } else {
+            task.run();
+          }
+        });
+  }
+
+  boolean diskHangs() {
+    return database.now() < diskHangsUntil || hasSurvivors;
+  }
+
+  /** Whether the driver's probe has noticed the hang. */
+  boolean isDiskHangKnown() {
+    return diskHangs() && database.now() >= diskHangsSince + DatabaseState.DISK_HANG_TIME.toNanos();
+  }
+
+  private boolean isLogBlocked() {
+    return diskHangs() && directory.written.end() > directory.flushed.end();
+  }
+
   // ---- start and stop ----
 
   /** Returns whether it runs afterwards. */
   boolean start() {
-    if (isRunning() || !directory.isUsable()) {
+    if (isRunning() || !directory.isUsable() || diskHangs()) {
       return isRunning();
     }
     phase = Phase.STARTING;
@@ -183,7 +215,7 @@ public final class SimulatedServer {
       onBecomingPrimary();
     }
     recoveryEndsAt = database.now() + host.recoveryNanos;
-    later(database.duration(100 * MILLISECOND), this::finishStart);
+    onDisk(database.duration(100 * MILLISECOND), this::finishStart);
     return true;
   }
 
@@ -197,7 +229,7 @@ public final class SimulatedServer {
   private void finishStart() {
     if (phase == Phase.STARTING
         && (host.lasts(recoveryEndsAt) || host.lasts(host.recoveryHangsUntil))) {
-      later(200 * MILLISECOND, this::finishStart);
+      onDisk(200 * MILLISECOND, this::finishStart);
     } else if (phase == Phase.STARTING) {
       phase = Phase.READY;
       if (directory.data == Data.PRIMARY) {
@@ -226,7 +258,7 @@ public final class SimulatedServer {
             crash();
           }
         });
-    later(
+    onDisk(
         database.duration(20 * MILLISECOND),
         () -> {
           if (directory.data == Data.PRIMARY) {
@@ -246,10 +278,26 @@ public final class SimulatedServer {
 
   /** Ends the processes. The kernel closes their connections, and keeps what they have written. */
   public void crash() {
-    directory.flushed = directory.written;
+    if (isRunning() && diskHangs()) {
+      hasSurvivors = true;
+      completeWriteLater(directory, directory.written);
+    } else {
+      directory.flushed = directory.written;
+    }
     List.copyOf(senders.values()).forEach(it -> it.close(this));
     receiver.ifPresent(it -> it.close(this));
     powerCut();
+  }
+
+  /** It overwrites whatever the log holds by then. */
+  private void completeWriteLater(DataDirectory target, WalRecord record) {
+    if (database.now() < diskHangsUntil) {
+      database.schedule(100 * MILLISECOND, () -> completeWriteLater(target, record));
+    } else {
+      target.written = record;
+      target.flushed = record;
+      hasSurvivors = false;
+    }
   }
 
   /** The peers notice nothing until their timeouts. */
@@ -282,7 +330,7 @@ public final class SimulatedServer {
       host.replayHeldUntil = 0;
     } else if (phase == Phase.READY && directory.data == Data.REPLICA) {
       phase = Phase.PROMOTING;
-      later(database.duration(5 * MILLISECOND), this::leaveUpstream);
+      onDisk(database.duration(5 * MILLISECOND), this::leaveUpstream);
     }
     return phase == Phase.PROMOTING || phase == Phase.READY;
   }
@@ -291,7 +339,7 @@ public final class SimulatedServer {
     receiver.ifPresent(it -> it.close(this));
     directory.flushed = directory.written;
     partialBytes = 0;
-    later(database.duration(60 * MILLISECOND), this::finishPromotion);
+    onDisk(database.duration(60 * MILLISECOND), this::finishPromotion);
   }
 
   private void finishPromotion() {
@@ -299,7 +347,7 @@ public final class SimulatedServer {
       return;
     }
     if (host.lasts(host.replayHeldUntil)) {
-      later(100 * MILLISECOND, this::finishPromotion);
+      onDisk(100 * MILLISECOND, this::finishPromotion);
       return;
     }
     if (host.lasts(host.promotionFailsUntil)) {
@@ -342,7 +390,7 @@ public final class SimulatedServer {
   }
 
   private void inCheckpointer(Runnable task) {
-    if (database.now() < checkpointerPausedUntil) {
+    if (database.now() < checkpointerPausedUntil || diskHangs()) {
       later(100 * MILLISECOND, () -> inCheckpointer(task));
     } else {
       task.run();
@@ -372,12 +420,12 @@ public final class SimulatedServer {
 
   /** A client commits a transaction of that size. */
   void commit(long bytes) {
-    if (!acceptsWrites() || waiting.size() >= CLIENTS_MAX) {
+    if (!acceptsWrites() || waiting.size() >= CLIENTS_MAX || isLogBlocked()) {
       return;
     }
     WalRecord record = directory.written.append(bytes);
     directory.written = record;
-    later(
+    onDisk(
         database.duration(2 * MILLISECOND),
         () -> {
           flush(record);
@@ -390,24 +438,24 @@ public final class SimulatedServer {
 
   /** A client commits with synchronous_commit = off, and the WAL writer flushes that later. */
   void commitWithoutWaiting(long bytes) {
-    if (acceptsWrites()) {
+    if (acceptsWrites() && !diskHangs()) {
       WalRecord record = directory.written.append(bytes);
       directory.written = record;
       committed = true;
       database.ledger().onCompletedWithoutWaiting(record);
-      later(database.duration(200 * MILLISECOND), () -> flush(record));
+      onDisk(database.duration(200 * MILLISECOND), () -> flush(record));
     }
   }
 
   /** An open transaction writes a large record, of which the WAL writer flushes only a part. */
   void writeWithoutCommit(long bytes) {
-    if (acceptsWrites() && waiting.size() < CLIENTS_MAX) {
+    if (acceptsWrites() && waiting.size() < CLIENTS_MAX && !diskHangs()) {
       flush(directory.written);
       WalRecord record = directory.written.append(bytes);
       directory.written = record;
       partialBytes = bytes / 2;
       List.copyOf(senders.values()).forEach(WalStream::send);
-      later(database.duration(600 * MILLISECOND), () -> flush(record));
+      onDisk(database.duration(600 * MILLISECOND), () -> flush(record));
     }
   }
 
@@ -453,7 +501,8 @@ public final class SimulatedServer {
     if (receiver.isEmpty()
         && phase == Phase.READY
         && directory.data == Data.REPLICA
-        && !awaitsRestOfRecord) {
+        && !awaitsRestOfRecord
+        && !diskHangs()) {
       database.findPrimary(this, directory.upstream).ifPresent(this::connect);
     }
   }
@@ -507,6 +556,12 @@ public final class SimulatedServer {
   // ---- inspection ----
 
   DatabaseState inspect() {
+    var hang =
+        new UnmetCondition(UnmetCondition.Kind.DISK_HANGS, "of a simulated fault", "repair it");
+    return isDiskHangKnown() ? inspectServer().withHangingDisk(hang) : inspectServer();
+  }
+
+  private DatabaseState inspectServer() {
     Activity activity =
         switch (phase) {
           case STOPPED -> Activity.STOPPED;
@@ -572,6 +627,12 @@ public final class SimulatedServer {
     hungUntil = isRunning() ? time : 0;
   }
 
+  /** Every write to its data waits until that time, and a process that waits cannot be killed. */
+  void hangDiskUntil(long time) {
+    diskHangsSince = diskHangs() ? diskHangsSince : database.now();
+    diskHangsUntil = time;
+  }
+
   void pauseCheckpointerUntil(long time) {
     checkpointerPausedUntil = time;
   }
@@ -624,6 +685,7 @@ public final class SimulatedServer {
       replay(directory.flushed);
     }
     hungUntil = 0;
+    diskHangsUntil = 0;
     checkpointerPausedUntil = 0;
     portBlockedUntil = 0;
   }

@@ -10,6 +10,7 @@ import heartbeat4j.config.DefaultPolicy;
 import heartbeat4j.protocol.model.AdminSetting;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.policy.Failback;
+import heartbeat4j.protocol.model.policy.Monitor;
 import heartbeat4j.protocol.model.resource.Verb;
 import heartbeat4j.protocol.model.step.Event;
 import heartbeat4j.protocol.replication.model.Requirement;
@@ -36,6 +37,17 @@ class TakeoverReadinessTest {
   private static final long FOR_EVER = Long.MAX_VALUE / 2;
   private static final String APPLICATION = "shop";
 
+  /** The default one, with the timeout that the daemon gives it. */
+  private static final Monitor PATIENT_MONITOR =
+      new Monitor(
+          ReplicatedGroup.NAME,
+          Optional.empty(),
+          Duration.ofSeconds(5),
+          Duration.ofSeconds(15),
+          2,
+          1,
+          1);
+
   private World world;
   private SimulatedDatabase database;
   private Machine alice;
@@ -43,6 +55,10 @@ class TakeoverReadinessTest {
   private Machine carol;
 
   private void startCluster(int witnesses) {
+    startCluster(witnesses, ReplicatedGroup.MONITOR);
+  }
+
+  private void startCluster(int witnesses, Monitor monitor) {
     world =
         new World(
             new Random(1),
@@ -65,7 +81,7 @@ class TakeoverReadinessTest {
     bob = world.machines().get(1);
     carol = world.machines().get(2);
     world.setLimits(DefaultPolicy.POLICY.limits());
-    world.checks().monitor(List.of(ReplicatedGroup.MONITOR));
+    world.checks().monitor(List.of(monitor));
     world.machines().forEach(Machine::start);
     awaitProtection();
   }
@@ -237,9 +253,94 @@ class TakeoverReadinessTest {
 
     server(alice).crash();
     server(alice).startByHand();
-    run(150);
+    run(65);
 
     assertServes(bob);
+  }
+
+  @Test
+  void replicaTakesOverFromProcessesThatCannotBeKilled() {
+    startCluster(1, PATIENT_MONITOR);
+
+    server(alice).hangDiskUntil(world.now() + 60 * SECOND);
+    run(35);
+    assertServes(bob);
+    run(25);
+
+    awaitProtection();
+    assertEquals(1, database.ledger().rewinds());
+  }
+
+  @Test
+  void primaryThatDoesNotRespondIsReplacedInsteadOfRestarted() {
+    startCluster(1, PATIENT_MONITOR);
+
+    server(alice).hangUntil(FOR_EVER);
+    run(37);
+
+    assertServes(bob);
+  }
+
+  @Test
+  void diskThatStallsForLessThanTheStallTimeEndsNoSession() {
+    startCluster(1, PATIENT_MONITOR);
+    long incarnation = server(alice).incarnation();
+
+    server(alice).hangDiskUntil(world.now() + 29 * SECOND);
+    run(40);
+
+    assertServes(alice);
+    assertEquals(incarnation, server(alice).incarnation());
+  }
+
+  @Test
+  void hangingPrimaryWithoutAReadyReplicaIsRestarted() {
+    startCluster(1, PATIENT_MONITOR);
+    host(bob).settingsUnwritableUntil = FOR_EVER;
+    host(bob).unwritableIsReported = true;
+
+    server(alice).hangUntil(FOR_EVER);
+    run(45);
+
+    assertServes(alice);
+  }
+
+  @Test
+  void moveToAReplicaWhoseDiskHangsReturns() {
+    startCluster(1);
+    server(bob).hangDiskUntil(FOR_EVER);
+
+    moveTo(bob);
+    run(20);
+
+    assertServes(alice);
+    assertEquals(0, database.ledger().takeovers());
+  }
+
+  @Test
+  void moveReturnsIfTheDiskOfItsTargetHangsAfterTheClaim() {
+    startCluster(1);
+    moveTo(bob);
+    assertTrue(
+        world
+            .scheduler()
+            .await(() -> database.record().primary().equals(bob.name()), MILLISECOND, 10 * SECOND));
+
+    server(bob).hangDiskUntil(FOR_EVER);
+    run(20);
+
+    assertServes(alice);
+  }
+
+  @Test
+  void moveToAReplicaWhoseProcessesHangReturns() {
+    startCluster(1);
+    server(bob).hangUntil(FOR_EVER);
+
+    moveTo(bob);
+    run(25);
+
+    assertServes(alice);
   }
 
   @Test

@@ -160,7 +160,7 @@ final class WalStream {
     DataDirectory directory = replica.directory();
     directory.corrupt |= !record.includes(directory.written);
     directory.written = record;
-    replica.later(
+    replica.onDisk(
         database.duration(2 * MILLISECOND),
         () -> {
           if (replica.hasReceiver(this)) {

@@ -1,7 +1,10 @@
 package heartbeat4j.config.model;
 
+import heartbeat4j.protocol.model.Durations;
 import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.policy.Monitor;
 import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.replication.model.ReplicationSettings;
 import java.time.Duration;
 import java.util.List;
@@ -22,12 +25,32 @@ public record ReplicatedDatabase(
     boolean rewind,
     String networkInterface,
     boolean prefersIpv6) {
+  /** The shortest stall after which a database has failed. */
+  private static final Duration STALL_MIN = Duration.ofSeconds(30);
+
   public ReplicatedDatabase {
     dataNodes = List.copyOf(dataNodes);
   }
 
-  public ReplicationSettings settings(NodeName self, List<NodeName> members, boolean suspended) {
+  /** A stall that is shorter than this is no failure of any database. */
+  public static Duration toleratedStall(Configuration configuration) {
+    return Durations.longer(STALL_MIN, configuration.timing().deadtime());
+  }
+
+  public ReplicationSettings settings(Configuration configuration, boolean suspended) {
+    Duration monitored =
+        Monitor.ruleFor(group, Resource.parse(resource.name()), configuration.health().monitors())
+            .map(it -> Durations.multiply(it.timeout(), it.fall()))
+            .orElse(Duration.ZERO);
     return new ReplicationSettings(
-        resource.name(), self, members, dataNodes, alone, timeout, rewind, suspended);
+        resource.name(),
+        configuration.self(),
+        configuration.nodes(),
+        dataNodes,
+        alone,
+        timeout,
+        Durations.longer(toleratedStall(configuration), monitored),
+        rewind,
+        suspended);
   }
 }

@@ -1,5 +1,6 @@
 package heartbeat4j.daemon.replication;
 
+import heartbeat4j.config.model.Configuration;
 import heartbeat4j.config.model.ReplicatedDatabase;
 import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeName;
@@ -47,6 +48,7 @@ final class DatabaseRunner {
   // Bounded by the core's jobs and the control socket's clients.
   private final Map<Long, Pending> requests = new LinkedHashMap<>();
 
+  private Configuration configuration;
   private ReplicatedDatabase database;
   private ReplicationSettings settings;
 
@@ -69,12 +71,13 @@ final class DatabaseRunner {
   private Moment timerAt = Moment.NEVER;
   private boolean closed;
 
-  DatabaseRunner(ReplicationHost host, ReplicatedDatabase database, ReplicationSettings settings) {
+  DatabaseRunner(ReplicationHost host, ReplicatedDatabase database, Configuration configuration) {
+    this.configuration = configuration;
+    this.settings = database.settings(configuration, /* suspended= */ true);
     this.host = host;
     this.self = settings.self();
     this.resource = Resource.parse(settings.database());
     this.database = database;
-    this.settings = settings;
     this.store = new CopyStore(host, settings.database());
     this.driver = new DriverCalls(host, self, database.resource());
   }
@@ -122,10 +125,11 @@ final class DatabaseRunner {
     return settings;
   }
 
-  void configure(ReplicatedDatabase changed, List<NodeName> members, boolean suspended) {
+  void configure(ReplicatedDatabase changed, Configuration loaded, boolean suspended) {
     ReplicationSettings before = settings;
     database = changed;
-    settings = changed.settings(self, members, suspended);
+    configuration = loaded;
+    settings = changed.settings(loaded, suspended);
     if (!settings.equals(before)) {
       prestartThreadsOnDataNode();
       step(new ReplicationEvent.SettingsChanged(settings));
@@ -134,7 +138,7 @@ final class DatabaseRunner {
 
   void setSuspended(boolean suspended) {
     if (suspended != settings.suspended()) {
-      configure(database, settings.members(), suspended);
+      configure(database, configuration, suspended);
     }
   }
 

@@ -85,7 +85,7 @@ public final class ReplicationManager implements AutoCloseable {
       if (runner == null) {
         startRunner(database);
       } else {
-        runner.configure(database, changed.nodes(), runner.settings().suspended());
+        runner.configure(database, changed, runner.settings().suspended());
         runner.reportEligibility();
       }
     }
@@ -93,11 +93,7 @@ public final class ReplicationManager implements AutoCloseable {
 
   /** It stays suspended until {@link #observe} finds no reason for that. */
   private void startRunner(ReplicatedDatabase database) {
-    DatabaseRunner runner =
-        new DatabaseRunner(
-            host,
-            database,
-            database.settings(configuration.self(), configuration.nodes(), /* suspended= */ true));
+    DatabaseRunner runner = new DatabaseRunner(host, database, configuration);
     runners.put(database.resource().name(), runner);
     runner.start(
         retirements.getOrDefault(

@@ -5,6 +5,7 @@ import heartbeat4j.config.model.Configuration;
 import heartbeat4j.config.model.DatabaseResource;
 import heartbeat4j.config.model.Directive;
 import heartbeat4j.config.model.HealthConfig;
+import heartbeat4j.config.model.ReplicatedDatabase;
 import heartbeat4j.protocol.model.Durations;
 import heartbeat4j.protocol.model.policy.Monitor;
 import heartbeat4j.protocol.model.policy.ScriptLimits;
@@ -21,9 +22,6 @@ import java.util.Optional;
  *     graceful stop, so the long default limit is never announced
  */
 record CallLimits(Duration enforced, Optional<Duration> announced) {
-  /** The shortest stall after which a database has failed. */
-  private static final Duration DATABASE_STALL_MIN = Duration.ofSeconds(30);
-
   /**
    * Raises the limit of a check that would restart a replicated database. A restart ends all
    * sessions, and does not help against a stall of the disk or the host. A server that has died
@@ -37,7 +35,7 @@ record CallLimits(Duration enforced, Optional<Duration> announced) {
         Monitor.ruleFor(job.group(), job.resource(), configuration.health().monitors())
             .map(Monitor::fall)
             .orElse(1);
-    Duration stall = Durations.longer(DATABASE_STALL_MIN, configuration.timing().deadtime());
+    Duration stall = ReplicatedDatabase.toleratedStall(configuration);
     Duration share = Duration.ofMillis(Math.ceilDiv(stall.toMillis(), fall));
     return new CallLimits(Durations.longer(job.limit(), share), Optional.empty()).applyTo(job);
   }

@@ -7,9 +7,8 @@ import heartbeat4j.protocol.replication.model.DriverOperation;
 import java.io.IOException;
 
 /**
- * Inspects and operates one local database server. Its methods block, each within a time limit
- * except for a rewind or a copy. One inspection, any checkpoints and one other operation may run at
- * the same time.
+ * Inspects and operates one local database server. Its methods block, each within a time limit. One
+ * inspection, any checkpoints and one other operation may run at the same time.
  */
 public interface DatabaseDriver extends AutoCloseable {
   /** The driver of a cluster such as {@code 15/main}; this does no input or output. */

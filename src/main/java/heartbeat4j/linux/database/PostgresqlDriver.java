@@ -1,6 +1,8 @@
 package heartbeat4j.linux.database;
 
 import heartbeat4j.linux.Libc;
+import heartbeat4j.linux.database.LimitedCalls.Limit;
+import heartbeat4j.linux.database.check.HostChecks;
 import heartbeat4j.linux.database.cluster.ClusterProcesses;
 import heartbeat4j.linux.database.cluster.DataIdentity;
 import heartbeat4j.linux.database.cluster.PostgresqlCluster;
@@ -13,6 +15,7 @@ import heartbeat4j.linux.database.data.BacklogArchiver;
 import heartbeat4j.linux.database.data.DataCopy;
 import heartbeat4j.linux.database.data.DataRewind;
 import heartbeat4j.linux.database.data.NewTimeline;
+import heartbeat4j.linux.database.server.DiskProbe;
 import heartbeat4j.linux.database.server.ReservedConnection;
 import heartbeat4j.linux.database.server.ServerControl;
 import heartbeat4j.linux.database.server.ServerMonitor;
@@ -26,7 +29,6 @@ import heartbeat4j.protocol.replication.model.DriverOperation;
 import heartbeat4j.protocol.replication.model.DriverOperation.Outcome;
 import heartbeat4j.protocol.replication.model.LogPosition;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.FileAlreadyExistsException;
@@ -35,14 +37,26 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.TimeoutException;
 
 /** Operates a PostgreSQL cluster in Debian's layout. */
 final class PostgresqlDriver implements DatabaseDriver {
   /** A longer checkpoint fails the operation, and continues in the server. */
   private static final Duration CHECKPOINT_MAX = Duration.ofMinutes(10);
 
+  /** It may have to read the log of a stopped server. */
+  private static final Limit INSPECTION_LIMIT = Limit.ofSeconds(45);
+
+  /** The duration depends on the size of the data, and an abandoned rewind leaves it damaged. */
+  private static final Limit TRANSFER_LIMIT =
+      new Limit(Duration.ofDays(365), Duration.ofMinutes(10));
+
   private final PostgresqlInstance instance;
+  private final DiskProbe disk = new DiskProbe(Path.of("/proc/diskstats"));
+  private final LimitedCalls inspections = new LimitedCalls("database inspector", disk);
+  private final LimitedCalls operations = new LimitedCalls("database operator", disk);
+  private final LimitedCalls checkpoints = new LimitedCalls("database checkpointer", disk);
+  private final LimitedCalls kills = new LimitedCalls("database kill", disk);
   private final ServerControl control = new ServerControl();
   private final ServerMonitor monitor = new ServerMonitor();
   private final ServerInspector inspector;
@@ -50,11 +64,13 @@ final class PostgresqlDriver implements DatabaseDriver {
   private final BacklogArchiver archiver = new BacklogArchiver();
   private final SettingsUpdater updater = new SettingsUpdater(control);
 
-  /** The server that has last been asked to promote itself. Guarded by {@link #order}. */
+  /** The server that has last been asked to promote itself. Only operations use it. */
   private Optional<ClusterProcesses.Entry> promoted = Optional.empty();
 
-  /** Runs all operations except checkpoints in the order of their calls. */
-  private final ReentrantLock order = new ReentrantLock(true);
+  private volatile Optional<DatabaseState> lastState = Optional.empty();
+
+  /** Set at an inspection's limit; cleared by one that ends, and by each operation. */
+  private volatile boolean inspectionAbandoned;
 
   /** A rewind or a copy. */
   private interface Transfer {
@@ -63,26 +79,53 @@ final class PostgresqlDriver implements DatabaseDriver {
 
   PostgresqlDriver(PostgresqlInstance instance) {
     this.instance = instance;
-    inspector = new ServerInspector(instance, control, monitor);
+    inspector = new ServerInspector(instance, control, monitor, disk);
   }
 
   @Override
-  public DatabaseState inspect(ReplicationMembers cluster) throws IOException {
+  public DatabaseState inspect(ReplicationMembers members) throws IOException {
+    DatabaseState state;
     try {
-      DatabaseState state = inspector.inspect(cluster, updater.isRaised());
-      Optional<PostgresqlCluster> inspected = inspector.cluster();
-      if (inspected.isPresent()) {
-        reserved.update(inspected.get(), state, cluster);
-        archiver.startIfDue(inspected.get());
-        if (state.data().isUsable() && !order.isLocked()) {
-          boolean running = state.isRunning() && !state.logEnd().equals(LogPosition.NONE);
-          updater.startIfDue(inspected.get(), running);
-        }
-      }
-      return state;
-    } catch (UncheckedIOException e) {
-      throw e.getCause();
+      // Each further attempt could leave another program stuck in the kernel.
+      state =
+          inspectionAbandoned && disk.hasStalledFor(DiskProbe.HANG_TIME)
+              ? describeSilence(disk.describeStall())
+              : inspections.call(INSPECTION_LIMIT, () -> inspectNow(members));
+    } catch (TimeoutException e) {
+      inspectionAbandoned = true;
+      state = describeSilence("the inspection was given up: " + e.getMessage());
     }
+    if (state.isRunning()) {
+      disk.startIfDue();
+    }
+    return disk.hasStalledFor(DiskProbe.HANG_TIME)
+        ? state.withHangingDisk(HostChecks.describeHangingDisk(disk, members.self()))
+        : state;
+  }
+
+  private DatabaseState inspectNow(ReplicationMembers members) throws IOException {
+    DatabaseState state = inspector.inspect(members, updater.isRaised());
+    disk.recordProgress(state);
+    lastState = Optional.of(state);
+    Optional<PostgresqlCluster> inspected = inspector.cluster();
+    if (inspected.isPresent()) {
+      reserved.update(inspected.get(), state, members);
+      archiver.startIfDue(inspected.get());
+      if (state.data().isUsable() && operations.isIdle()) {
+        boolean running = state.isRunning() && !state.logEnd().equals(LogPosition.NONE);
+        updater.startIfDue(inspected.get(), running);
+      }
+    }
+    inspectionAbandoned = false;
+    return state;
+  }
+
+  /** Without its files, all that is known of a server is whether its process still exists. */
+  private DatabaseState describeSilence(String reason) throws IOException {
+    if (control.findLastSeen().isEmpty()) {
+      throw new IOException(reason);
+    }
+    return lastState.orElseThrow(() -> new IOException(reason)).asUnresponsive();
   }
 
   @Override
@@ -91,32 +134,67 @@ final class PostgresqlDriver implements DatabaseDriver {
   }
 
   @Override
-  public Outcome run(DriverOperation operation, ReplicationMembers cluster) {
-    if (operation instanceof DriverOperation.Checkpoint) {
-      return attempt(operation, cluster.self());
+  public Outcome run(DriverOperation operation, ReplicationMembers members) {
+    boolean stop = operation instanceof DriverOperation.Stop;
+    if (stop && disk.hasStalledFor(DiskProbe.HANG_TIME)) {
+      return run(new DriverOperation.Kill(), members);
     }
-    order.lock();
+    LimitedCalls calls =
+        switch (operation) {
+          case DriverOperation.Checkpoint _ -> checkpoints;
+          case DriverOperation.Kill _ -> kills;
+          default -> operations;
+        };
     try {
-      return attempt(operation, cluster.self());
+      if (operation instanceof DriverOperation.Kill) {
+        control.killLastSeen();
+      }
+      return calls.call(limitOf(operation), () -> attempt(operation, members.self()));
+    } catch (TimeoutException e) {
+      // A kill needs the files only to find processes that no inspection has seen.
+      if (operation instanceof DriverOperation.Kill && control.hasSearched()) {
+        return Outcome.DONE;
+      }
+      return stop ? run(new DriverOperation.Kill(), members) : new Outcome.Failed(e.getMessage());
+    } catch (IOException e) {
+      return new Outcome.Failed(ProgramErrors.describe(e));
     } finally {
-      order.unlock();
+      inspectionAbandoned = false;
     }
   }
 
-  private Outcome attempt(DriverOperation operation, NodeName self) {
-    try {
-      Optional<PostgresqlCluster> cluster = PostgresqlCluster.load(instance);
-      if (cluster.isPresent()) {
-        return perform(operation, cluster.get(), self);
-      }
-      return operation instanceof DriverOperation.Stop && control.findLastSeen().isEmpty()
-          ? Outcome.DONE
-          : new Outcome.Failed(PostgresqlCluster.describeAbsence(instance));
-    } catch (IOException e) {
-      return new Outcome.Failed(ProgramErrors.describe(e));
-    } catch (UncheckedIOException e) {
-      return new Outcome.Failed(ProgramErrors.describe(e.getCause()));
+  /** Each limit exceeds those of the operation's own steps, which give more precise reasons. */
+  private static Limit limitOf(DriverOperation operation) {
+    return switch (operation) {
+      case DriverOperation.Kill _ -> Limit.ofSeconds(5);
+      // The clients of a planned move wait for it, and the former primary could serve them.
+      case DriverOperation.PreparePromotion _ -> Limit.ofSeconds(15);
+      case DriverOperation.Require _,
+          DriverOperation.Promote _,
+          DriverOperation.Detach _,
+          DriverOperation.Trust _ ->
+          Limit.ofSeconds(60);
+      case DriverOperation.Start _, DriverOperation.Stop _, DriverOperation.Compare _ ->
+          Limit.ofSeconds(180);
+      case DriverOperation.Checkpoint _ -> Limit.ofSeconds(CHECKPOINT_MAX.toSeconds() + 10);
+      // It may have to copy the backlog of the archive, and continues that at the next attempt.
+      case DriverOperation.Follow _ -> Limit.ofSeconds(600);
+      case DriverOperation.Rewind _, DriverOperation.Copy _, DriverOperation.BeginTimeline _ ->
+          TRANSFER_LIMIT;
+    };
+  }
+
+  private Outcome attempt(DriverOperation operation, NodeName self) throws IOException {
+    Optional<PostgresqlCluster> cluster = PostgresqlCluster.load(instance);
+    if (cluster.isPresent()) {
+      disk.watch(cluster.get());
+      return perform(operation, cluster.get(), self);
     }
+    boolean ending =
+        operation instanceof DriverOperation.Stop || operation instanceof DriverOperation.Kill;
+    return ending && control.findLastSeen().isEmpty()
+        ? Outcome.DONE
+        : new Outcome.Failed(PostgresqlCluster.describeAbsence(instance));
   }
 
   private Outcome perform(DriverOperation operation, PostgresqlCluster cluster, NodeName self)
@@ -137,6 +215,7 @@ final class PostgresqlDriver implements DatabaseDriver {
         new DataIdentity(cluster).renew(/* tokenDeleted= */ false);
         control.stop(cluster);
       }
+      case DriverOperation.Kill _ -> control.kill(cluster);
       case DriverOperation.Promote _ -> promote(cluster);
       case DriverOperation.Checkpoint _ -> control.checkpoint(cluster, CHECKPOINT_MAX);
       case DriverOperation.Follow follow -> follow(cluster, follow.address(), self);

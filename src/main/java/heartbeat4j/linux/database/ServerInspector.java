@@ -13,6 +13,7 @@ import heartbeat4j.linux.database.cluster.Postmaster;
 import heartbeat4j.linux.database.cluster.ReplicationMembers;
 import heartbeat4j.linux.database.cluster.WalDirectory;
 import heartbeat4j.linux.database.data.RestoreCheck;
+import heartbeat4j.linux.database.server.DiskProbe;
 import heartbeat4j.linux.database.server.RecoveryProgress;
 import heartbeat4j.linux.database.server.ServerControl;
 import heartbeat4j.linux.database.server.ServerMonitor;
@@ -35,6 +36,7 @@ final class ServerInspector {
   private final PostgresqlInstance instance;
   private final ServerControl control;
   private final ServerMonitor monitor;
+  private final DiskProbe disk;
   private final ReadinessChecks checks = new ReadinessChecks();
   private final RestoreCheck restores = new RestoreCheck();
   private final RecoveryProgress progress = new RecoveryProgress();
@@ -45,10 +47,12 @@ final class ServerInspector {
   /** The end of a stopped server's log, valid while the stamps are; empty for damaged data. */
   private record StoppedData(List<PathStamp> stamps, Optional<LogPosition> end) {}
 
-  ServerInspector(PostgresqlInstance instance, ServerControl control, ServerMonitor monitor) {
+  ServerInspector(
+      PostgresqlInstance instance, ServerControl control, ServerMonitor monitor, DiskProbe disk) {
     this.instance = instance;
     this.control = control;
     this.monitor = monitor;
+    this.disk = disk;
   }
 
   synchronized DatabaseState inspect(ReplicationMembers members, boolean keepsMoreLog)
@@ -70,6 +74,7 @@ final class ServerInspector {
               DataOrigin.UNKNOWN);
     }
     PostgresqlCluster cluster = cachedCluster.get();
+    disk.watch(cluster);
     Optional<Postmaster> postmaster = control.find(cluster);
     if (postmaster.isEmpty()) {
       monitor.close();

@@ -5,6 +5,7 @@ import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.replication.model.DatabaseState;
 import heartbeat4j.protocol.replication.model.ReplicationAction;
 import heartbeat4j.protocol.replication.model.ReplicationRecord;
+import heartbeat4j.protocol.replication.model.ServerCondition;
 import heartbeat4j.protocol.replication.model.UnmetCondition;
 import java.time.Duration;
 import java.util.Optional;
@@ -20,6 +21,9 @@ final class EligibilityCheck {
 
   /** After a switchover or a restart, an intact node has this long to be named again. */
   private static final Duration RETURN_TIME = Duration.ofSeconds(30);
+
+  /** After a hanging primary has been killed, its replica has this long to take the group. */
+  private static final Duration HANDOVER_TIME = Duration.ofSeconds(15);
 
   private final ReplicationContext context;
   private final Moment firstResultDueAt;
@@ -54,6 +58,8 @@ final class EligibilityCheck {
       report(false, objection.get(), /* expected= */ !context.isDue(now, returnDueAt));
     } else if (unmet.isPresent()) {
       report(false, unmet.get().describe(context.self()), /* expected= */ false);
+    } else if (hasFailed(now) && record.filter(this::hasReadyReplica).isPresent()) {
+      report(false, "its server hangs, and the replica can take over", /* expected= */ false);
     } else if (observed.filter(it -> isSufficient(it, record)).isPresent()) {
       report(true, "", /* expected= */ false);
     } else if (reported.isEmpty() && context.isDue(now, firstResultDueAt)) {
@@ -93,6 +99,27 @@ final class EligibilityCheck {
         .readiness()
         .findObstacleTo(
             needsPromotion ? UnmetCondition.Impact.PROMOTION : UnmetCondition.Impact.START);
+  }
+
+  /** A restart would wait for whatever has made the server hang. */
+  private boolean hasFailed(Moment now) {
+    LocalServer server = context.server();
+    return server.isUnresponsiveFor(context.settings().stallTime())
+        || server.isBusyWithoutProgressFor(LocalServer.STALL_TIME)
+        || !context.isDue(now, server.killedAt().plus(HANDOVER_TIME));
+  }
+
+  private boolean hasReadyReplica(ReplicationRecord record) {
+    PeerReports peers = context.peers();
+    return record.primary().equals(context.self())
+        && context.register().isMajorityReporting()
+        && record
+            .replica()
+            .filter(it ->
+                peers.isEligible(it)
+                    && !peers.isInStandby(it)
+                    && !peers.reports(it, ServerCondition.UNRESPONSIVE))
+            .isPresent();
   }
 
   /** A primary that the daemon finds running is harmless: it cannot give up its replica alone. */

@@ -7,6 +7,7 @@ import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.replication.model.DatabaseState;
 import heartbeat4j.protocol.replication.model.DriverOperation;
 import heartbeat4j.protocol.replication.model.ReplicationAction;
+import heartbeat4j.protocol.replication.model.UnmetCondition;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -20,6 +21,9 @@ final class LocalServer {
 
   /** A start or a recovery that makes no progress for this long has failed. */
   static final Duration STALL_TIME = Duration.ofSeconds(60);
+
+  /** After a stall of this length, a stop or a planned move waits no longer for the server. */
+  static final Duration PLANNED_STALL_TIME = Duration.ofSeconds(10);
 
   /** An operation that has been handed to the driver. */
   static final class Call {
@@ -53,6 +57,8 @@ final class LocalServer {
   private Moment requestedAt = Moment.LONG_AGO;
   private Duration interval = IDLE_INTERVAL;
   private Moment progressAt = Moment.LONG_AGO;
+  private Moment unresponsiveSince = Moment.NEVER;
+  private Moment killedAt = Moment.LONG_AGO;
 
   // Inspections, by number: the last one requested, the last one ended, the last one that is wanted
   // at once, and the first one that shows the effect of all operations.
@@ -76,6 +82,15 @@ final class LocalServer {
     calls.put(++lastCall, call);
     actions.accept(new ReplicationAction.Run(lastCall, operation));
     return call;
+  }
+
+  Call kill(Moment now) {
+    killedAt = now;
+    return run(new DriverOperation.Kill());
+  }
+
+  Moment killedAt() {
+    return killedAt;
   }
 
   void onOperationFinished(long id, DriverOperation.Outcome outcome) {
@@ -177,6 +192,14 @@ final class LocalServer {
     if (latest.filter(it -> isAtSamePoint(it.state(), state)).isEmpty()) {
       progressAt = requestedAt;
     }
+    Moment stalledAt =
+        state.readiness().has(UnmetCondition.Kind.DISK_HANGS)
+            ? requestedAt.minus(DatabaseState.DISK_HANG_TIME)
+            : requestedAt;
+    unresponsiveSince =
+        state.activity() == DatabaseState.Activity.UNRESPONSIVE
+            ? Moment.earlier(unresponsiveSince, stalledAt)
+            : Moment.NEVER;
     latest = Optional.of(new ServerInspection(requested, requestedAt, expected, state));
   }
 
@@ -190,6 +213,20 @@ final class LocalServer {
   /** When an inspection last showed that the server had got further. */
   Moment progressAt() {
     return progressAt;
+  }
+
+  boolean isUnresponsiveFor(Duration time) {
+    return latest
+        .filter(it -> it.requestedAt().hasReached(unresponsiveSince.plus(time)))
+        .isPresent();
+  }
+
+  /** Whether a start, a recovery or a shutdown has made no progress for that long. */
+  boolean isBusyWithoutProgressFor(Duration time) {
+    return latest
+        .filter(it -> it.state().activity() == DatabaseState.Activity.BUSY)
+        .filter(it -> it.requestedAt().hasReached(progressAt.plus(time)))
+        .isPresent();
   }
 
   void onInspectionFailed(String reason) {

@@ -138,6 +138,13 @@ final class PeerReports {
     return deadMembers.contains(member) && !isReporting(member);
   }
 
+  /** Whether the member is alive, and reports that it could become primary. */
+  boolean isEligible(NodeName member) {
+    return isReporting(member)
+        && byMember.get(member).report().eligible().orElse(false)
+        && !isDead(member);
+  }
+
   boolean isReporting(NodeName member) {
     return byMember.containsKey(member);
   }

@@ -9,6 +9,8 @@ import heartbeat4j.protocol.replication.model.DriverOperation;
 import heartbeat4j.protocol.replication.model.ReplicationRecord;
 import heartbeat4j.protocol.replication.model.ReplicationRequest;
 import heartbeat4j.protocol.replication.model.Requirement;
+import heartbeat4j.protocol.replication.model.ServerCondition;
+import heartbeat4j.protocol.replication.model.UnmetCondition;
 import heartbeat4j.protocol.replication.register.Proposal;
 import heartbeat4j.protocol.replication.register.RecordChange;
 import java.time.Duration;
@@ -81,9 +83,16 @@ final class PrimaryStart implements RequestTask {
       steppedAt = calls.stream().allMatch(it -> it.outcome().isPresent()) ? steppedAt : now;
       return Optional.empty();
     }
-    Moment stallsAt = Moment.later(steppedAt, server.progressAt()).plus(LocalServer.STALL_TIME);
-    if (context.isDue(now, stallsAt)) {
-      return Ending.failed(describeStall());
+    Duration stallTime = canGoBack() ? LocalServer.PLANNED_STALL_TIME : LocalServer.STALL_TIME;
+    if (context.isDue(now, Moment.later(steppedAt, server.progressAt()).plus(stallTime))) {
+      if (server
+          .current()
+          .filter(it ->
+              it.state().isRunning() && !context.isForeign(it) && it.state().data().isUsable())
+          .isPresent()) {
+        LocalServer.Call _ = server.kill(now);
+      }
+      return Ending.failed(describeStall(stallTime));
     }
     Duration poll = Durations.longer(POLL_MIN, Durations.divide(now.since(begunAt), 20));
     server.inspectEvery(
@@ -91,9 +100,33 @@ final class PrimaryStart implements RequestTask {
     return server.current().flatMap(observed -> decide(now, observed));
   }
 
-  private String describeStall() {
+  /** A busy replica may be about to begin its timeline, after which the claim must stand. */
+  private boolean canGoBack() {
+    return context
+            .claim()
+            .map(Claim::base)
+            .or(context.register()::chosen)
+            .filter(it -> context.peers().reports(it.primary(), ServerCondition.STOPPED))
+            .filter(it ->
+                context
+                    .peers()
+                    .readinessOf(it.primary())
+                    .findObstacleTo(UnmetCondition.Impact.START)
+                    .isEmpty())
+            .isPresent()
+        && server
+            .latest()
+            .map(ServerInspection::state)
+            .filter(it ->
+                it.data() == Data.REPLICA
+                    && it.isRunning()
+                    && it.activity() != DatabaseState.Activity.BUSY)
+            .isPresent();
+  }
+
+  private String describeStall(Duration time) {
     return "the server has made no progress for %d s; %s"
-        .formatted(LocalServer.STALL_TIME.toSeconds(), server.failure().orElse("see its log"));
+        .formatted(time.toSeconds(), server.failure().orElse("see its log"));
   }
 
   private boolean awaitsMajority(Moment now) {

@@ -34,7 +34,10 @@ final class PrimaryStop implements RequestTask {
     boolean mayBePrimary = server.latest().filter(this::mayBePrimary).isPresent();
     boolean inspected = server.hasEnded(inspection);
     if (mayBePrimary || (inspected && server.failure().isPresent())) {
-      stop = Optional.of(server.run(new DriverOperation.Stop()));
+      boolean stalled =
+          server.isUnresponsiveFor(LocalServer.PLANNED_STALL_TIME)
+              || server.isBusyWithoutProgressFor(LocalServer.PLANNED_STALL_TIME);
+      stop = Optional.of(stalled ? server.kill(now) : server.run(new DriverOperation.Stop()));
       return Optional.empty();
     }
     return inspected && server.current().isPresent() ? Ending.succeeded("") : Optional.empty();

@@ -58,10 +58,14 @@ final class StatusCalls {
       String reason = "the server refuses the cluster's sessions";
       return Optional.of(new ReplicationAction.Reply(request, Result.UNKNOWN, reason));
     }
-    if (hasStalled(observed)) {
+    if (context.server().isBusyWithoutProgressFor(LocalServer.STALL_TIME)) {
       String reason =
           "its recovery has made no progress for %d s"
               .formatted(LocalServer.STALL_TIME.toSeconds());
+      return Optional.of(new ReplicationAction.Reply(request, Result.FAILED, reason));
+    }
+    if (context.server().isUnresponsiveFor(context.settings().stallTime())) {
+      String reason = "it has hung for %d s".formatted(context.settings().stallTime().toSeconds());
       return Optional.of(new ReplicationAction.Reply(request, Result.FAILED, reason));
     }
     boolean recognised =
@@ -69,13 +73,6 @@ final class StatusCalls {
     return recognised && observed.state().activity() != Activity.UNRESPONSIVE
         ? Optional.of(new ReplicationAction.Reply(request, Result.SUCCEEDED, ""))
         : Optional.empty();
-  }
-
-  private boolean hasStalled(ServerInspection observed) {
-    return observed.state().activity() == Activity.BUSY
-        && observed
-            .requestedAt()
-            .hasReached(context.server().progressAt().plus(LocalServer.STALL_TIME));
   }
 
   private void send(ReplicationAction.Reply reply) {

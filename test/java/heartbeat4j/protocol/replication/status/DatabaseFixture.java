@@ -238,6 +238,7 @@ public final class DatabaseFixture {
             dataNodes,
             /* alone= */ true,
             Duration.ofSeconds(3),
+            Duration.ofSeconds(30),
             /* rewind= */ true,
             /* suspended= */ false),
         Optional.of(record).filter(_ -> !blank.contains(self)),

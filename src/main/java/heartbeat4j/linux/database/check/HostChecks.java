@@ -9,6 +9,7 @@ import heartbeat4j.linux.database.cluster.PostgresqlConfig.Assignment;
 import heartbeat4j.linux.database.cluster.PostgresqlInstance;
 import heartbeat4j.linux.database.cluster.Postmaster;
 import heartbeat4j.linux.database.data.ArchiveBacklog;
+import heartbeat4j.linux.database.server.DiskProbe;
 import heartbeat4j.linux.database.server.ServerPackage;
 import heartbeat4j.linux.database.settings.ListenAddresses;
 import heartbeat4j.linux.database.settings.ManagedSettings;
@@ -48,6 +49,11 @@ public record HostChecks(PostgresqlCluster cluster, NodeName self) {
             ? "pg_createcluster %d %s".formatted(instance.version(), instance.name())
             : "apt install postgresql-" + instance.version();
     return new UnmetCondition(UnmetCondition.Kind.NOT_INSTALLED, "", runOn(self, command));
+  }
+
+  public static UnmetCondition describeHangingDisk(DiskProbe disk, NodeName self) {
+    return new UnmetCondition(
+        Kind.DISK_HANGS, disk.describeStall(), "check that disk and the kernel's log on " + self);
   }
 
   static NextStep runOn(NodeName node, String command) {

@@ -40,6 +40,7 @@ public final class ClusterProcesses {
       Pattern.compile("^(?!.*: walsender ).*(\\[local]|\\([0-9]+\\))(?! idle$)");
 
   private static final Duration AFTER_KILL_MAX = Duration.ofSeconds(10);
+  private static final Duration ABORT_STEP_MAX = Duration.ofSeconds(1);
   private static final Duration POLL_MIN = Duration.ofMillis(2);
   private static final Duration POLL_MAX = Duration.ofMillis(250);
 
@@ -52,12 +53,17 @@ public final class ClusterProcesses {
    * A live process; its start time tells it from a later one with the same pid.
    *
    * @param suspended a signal or a debugger has stopped it
+   * @param killed it runs no further instruction, but may be stuck in a system call
    */
-  public record Entry(long pid, String name, long startTicks, boolean suspended) {
+  public record Entry(long pid, String name, long startTicks, boolean suspended, boolean killed) {
     // The positions in /proc/PID/stat, after the name.
     private static final int PARENT = 1;
+    private static final int FLAGS = 6;
     private static final int USER_TICKS = 11;
     private static final int SYSTEM_TICKS = 12;
+    private static final int PENDING_SIGNALS = 28;
+
+    private static final long PF_EXITING = 4;
 
     static Optional<Entry> of(long pid) throws IOException {
       String stat = read(pid, "stat");
@@ -66,13 +72,16 @@ public final class ClusterProcesses {
       }
 
       int nameEnd = stat.lastIndexOf(')');
-      String[] fields = stat.substring(nameEnd + 2).split(" ", 21);
+      String[] fields = stat.substring(nameEnd + 2).split(" ", PENDING_SIGNALS + 2);
       if (fields[0].equals("Z") || fields[0].equals("X")) {
         return Optional.empty();
       }
       String name = stat.substring(stat.indexOf('(') + 1, nameEnd);
       boolean suspended = fields[0].equalsIgnoreCase("T");
-      return Optional.of(new Entry(pid, name, Long.parseLong(fields[19]), suspended));
+      boolean killed =
+          (Long.parseLong(fields[PENDING_SIGNALS]) & (1L << (Libc.SIGKILL - 1))) != 0
+              || (Long.parseLong(fields[FLAGS]) & PF_EXITING) != 0;
+      return Optional.of(new Entry(pid, name, Long.parseLong(fields[19]), suspended, killed));
     }
 
     /** Empty if the process has ended. */
@@ -86,10 +95,6 @@ public final class ClusterProcesses {
         }
         return "";
       }
-    }
-
-    public long cpuTicks() throws IOException {
-      return statField(USER_TICKS) + statField(SYSTEM_TICKS);
     }
 
     /** 0 if the process has ended. */
@@ -115,6 +120,10 @@ public final class ClusterProcesses {
       return of(pid).filter(it -> it.startTicks == startTicks).isPresent();
     }
 
+    public boolean canRun() throws IOException {
+      return of(pid).filter(it -> it.startTicks == startTicks && !it.killed).isPresent();
+    }
+
     /** The answer is unknown without the capability CAP_SYS_PTRACE, as in some containers. */
     boolean worksIn(Path directory, boolean ifUnknown) throws IOException {
       try {
@@ -132,6 +141,7 @@ public final class ClusterProcesses {
     }
 
     public void signal(int signal) throws IOException {
+      requireNotAbandoned();
       if (isAlive()) {
         Libc.signal(pid, signal);
       }
@@ -152,6 +162,14 @@ public final class ClusterProcesses {
       }
     }
     return found;
+  }
+
+  public static long cpuTicksOf(List<Entry> processes) throws IOException {
+    long ticks = 0;
+    for (Entry process : processes) {
+      ticks += process.statField(Entry.USER_TICKS) + process.statField(Entry.SYSTEM_TICKS);
+    }
+    return ticks;
   }
 
   /** Kills every rewind and copy of the cluster, also that of a previous daemon. */
@@ -185,6 +203,27 @@ public final class ClusterProcesses {
     if (!signalAndWait(processes, Libc.SIGKILL, AFTER_KILL_MAX)) {
       throw new IOException(
           "a %s process survives SIGKILL; check its disk".formatted(processes.getFirst().name));
+    }
+  }
+
+  /** Shuts a server down immediately, and kills what is left of it. It reads only /proc. */
+  public static void abort(Entry postmaster) throws IOException {
+    postmaster.signal(SIGQUIT);
+    if (!signalAndWait(List.of(postmaster), SIGCONT, ABORT_STEP_MAX)) {
+      List<Entry> processes = new ArrayList<>(List.of(postmaster));
+      for (Entry process : named(SERVER_NAMES)) {
+        if (process.statField(Entry.PARENT) == postmaster.pid) {
+          processes.add(process);
+        }
+      }
+      signalAndWait(processes, Libc.SIGKILL, ABORT_STEP_MAX);
+    }
+  }
+
+  /** Precedes each effect, because a call that has hung may return long after its limit. */
+  public static void requireNotAbandoned() throws InterruptedIOException {
+    if (Thread.currentThread().isInterrupted()) {
+      throw new InterruptedIOException("the operation has been abandoned");
     }
   }
 

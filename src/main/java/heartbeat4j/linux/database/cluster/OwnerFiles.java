@@ -23,7 +23,9 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -158,6 +160,13 @@ public record OwnerFiles(FileUser user, Places rootPlaces) {
     }
   }
 
+  /** Durably sets the time of a directory, which is a write that needs no free space. */
+  public void touch(Path directory) throws IOException {
+    FileTime now = FileTime.from(Instant.now());
+    pinned(directory, Places.NONE, it -> Files.setLastModifiedTime(it.resolve("."), now));
+    sync(directory);
+  }
+
   /** Creates and flushes a file of the owner, but does not flush its directory. */
   public void create(Path file, String content, String mode) throws IOException {
     change(
@@ -226,6 +235,7 @@ public record OwnerFiles(FileUser user, Places rootPlaces) {
   private <T> T pinned(Path path, Path subject, Places places, Step<T> step) throws IOException {
     try (PinnedPath pinned = user.run(() -> PinnedPath.of(path))) {
       try {
+        ClusterProcesses.requireNotAbandoned();
         return user.run(() -> step.run(pinned.path()));
       } catch (AccessDeniedException e) {
         if (Files.getAttribute(pinned.path(), "unix:uid").equals(0)

@@ -44,6 +44,9 @@ public record PostgresqlCluster(
   /** Tells the driver's recovery.signal from an operator's, if a power failure leaves it behind. */
   private static final String NEW_TIMELINE_SIGNAL = "# heartbeat begins a new timeline.\n";
 
+  /** It ends a rewind or copy whose source hangs; their duration has no limit otherwise. */
+  private static final Duration IDLE_MAX = Duration.ofMinutes(10);
+
   private static final int NOBODY = 65534;
   private static final Duration SHOW_TIMEOUT = Duration.ofSeconds(20);
 
@@ -271,7 +274,7 @@ public record PostgresqlCluster(
     words.addAll(List.of("env", "-i", "-C", instance.configDirectory().toString()));
     words.addAll(List.of("LC_ALL=C", "PATH=/usr/bin:/bin"));
     words.addAll(command);
-    return HelperProcess.of(words);
+    return HelperProcess.of(words).withIdleLimit(IDLE_MAX);
   }
 
   /** The only way to the contents of the cluster's files and directories. */

@@ -41,6 +41,7 @@ public record Postmaster(
     Optional<ClusterProcesses.Entry> process =
         pid > 1 ? ClusterProcesses.Entry.of(pid) : Optional.empty();
     if (process.isEmpty()
+        || process.get().killed()
         || !ClusterProcesses.SERVER_NAMES.contains(process.get().name())
         || !process.get().worksIn(cluster.dataDirectory(), true)) {
       return Optional.empty();

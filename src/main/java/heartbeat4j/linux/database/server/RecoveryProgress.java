@@ -43,10 +43,7 @@ public final class RecoveryProgress {
       replayer.ifPresent(workers::add);
     }
     long before = ticks;
-    ticks = 0;
-    for (ClusterProcesses.Entry worker : workers) {
-      ticks += worker.cpuTicks();
-    }
+    ticks = ClusterProcesses.cpuTicksOf(workers);
     equalSamples = ticks == before ? equalSamples + 1 : 1;
   }
 

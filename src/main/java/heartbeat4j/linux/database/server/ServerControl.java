@@ -3,6 +3,7 @@ package heartbeat4j.linux.database.server;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import heartbeat4j.linux.HelperProcess;
+import heartbeat4j.linux.Libc;
 import heartbeat4j.linux.database.cluster.ClusterProcesses;
 import heartbeat4j.linux.database.cluster.ConnectionStrings;
 import heartbeat4j.linux.database.cluster.PostgresqlCluster;
@@ -44,7 +45,9 @@ public final class ServerControl {
   private static final Duration CHECKPOINT_BEFORE_STOP_MAX = Duration.ofSeconds(30);
 
   private static final Duration FAST_SHUTDOWN_MAX = Duration.ofSeconds(60);
-  private static final Duration IMMEDIATE_SHUTDOWN_MAX = Duration.ofSeconds(10);
+
+  /** A replica whose disk or processes hang still answers packets, but takes no more log. */
+  private static final Duration IDLE_SENDER_MAX = Duration.ofSeconds(8);
 
   /** A shutdown that lasts this long may be waiting for {@link LingeringClients}. */
   private static final Duration CLIENT_CHECK_INTERVAL = Duration.ofMillis(200);
@@ -71,6 +74,9 @@ public final class ServerControl {
   /** The server that was last seen, so that it is still found if its directory is replaced. */
   private volatile Optional<Postmaster> lastSeen = Optional.empty();
 
+  /** Set once {@link #lastSeen} has been compared with the files. */
+  private volatile boolean searched;
+
   /** The last server that has completed the checkpoint of its shutdown, and when that was seen. */
   private volatile Optional<ShutDown> shutDown = Optional.empty();
 
@@ -85,6 +91,7 @@ public final class ServerControl {
 
   public Optional<Postmaster> find(PostgresqlCluster cluster) throws IOException {
     Optional<Postmaster> found = Postmaster.find(cluster);
+    searched = true;
     if (found.isPresent()) {
       lastSeen = found;
       return isOnlyArchiving(cluster, found.get()) ? Optional.empty() : found;
@@ -107,9 +114,13 @@ public final class ServerControl {
         && ClusterProcesses.childrenOf(postmaster, ClusterProcesses.SENDER).isEmpty();
   }
 
+  public boolean hasSearched() {
+    return searched;
+  }
+
   public Optional<Postmaster> findLastSeen() throws IOException {
     Optional<Postmaster> last = lastSeen;
-    return last.isPresent() && last.get().process().isAlive()
+    return last.isPresent() && last.get().process().canRun()
         ? last.map(
             it -> new Postmaster(it.process(), it.port(), it.socketDirectory(), "", it.version()))
         : Optional.empty();
@@ -146,6 +157,7 @@ public final class ServerControl {
     awaitUnitCleanup();
     PostgresqlInstance instance = cluster.instance();
     long logStart = Files.exists(instance.logFile()) ? Files.size(instance.logFile()) : 0;
+    ClusterProcesses.requireNotAbandoned();
     Process launcher = launcher(instance).withErrorsInOutput().start();
     try {
       launcher.getOutputStream().close();
@@ -248,6 +260,8 @@ public final class ServerControl {
       throw new IOException("the server is running");
     }
     endLeftovers(cluster);
+    // A killed process still completes the write in which it is stuck.
+    ClusterProcesses.kill(ClusterProcesses.ofServer(cluster));
     // A copy can replace a directory that root has filled, and that the owner cannot enter.
     if (cluster.owns(cluster.dataDirectory())) {
       cluster.files().delete(Postmaster.pidFile(cluster));
@@ -285,14 +299,18 @@ public final class ServerControl {
       List<ClusterProcesses.Entry> main = List.of(archiving.get().process);
       Duration grace = ARCHIVER_GRACE.minus(archiving.get().age());
       if (!ClusterProcesses.signalAndWait(main, ClusterProcesses.SIGCONT, grace)) {
-        shutDownImmediately(main);
+        ClusterProcesses.abort(archiving.get().process);
       }
     }
 
+    killAll(cluster);
+  }
+
+  private static void killAll(PostgresqlCluster cluster) throws IOException {
     List<ClusterProcesses.Entry> leftovers = ClusterProcesses.ofServer(cluster);
-    while (!leftovers.isEmpty()) {
+    while (!leftovers.stream().allMatch(ClusterProcesses.Entry::killed)) {
       if (!ClusterProcesses.signalAndWait(leftovers, ClusterProcesses.SIGQUIT, LEFTOVER_EXIT_MAX)) {
-        ClusterProcesses.kill(leftovers);
+        ClusterProcesses.signalAndWait(leftovers, Libc.SIGKILL, LEFTOVER_EXIT_MAX);
       }
       leftovers = ClusterProcesses.ofServer(cluster);
     }
@@ -302,12 +320,27 @@ public final class ServerControl {
     Optional<Postmaster> postmaster = find(cluster);
     if (postmaster.isPresent()) {
       shutDown(cluster, postmaster.get());
-      if (postmaster.get().process().isAlive()) {
+      if (postmaster.get().process().canRun()) {
         // Its archiver may continue until the data is needed again.
         return;
       }
     }
     endLeftovers(cluster);
+    cleanUpUnit(cluster.instance());
+  }
+
+  /** Needs no file, so it also works while every access to the disk hangs. */
+  public void killLastSeen() throws IOException {
+    Optional<Postmaster> last = findLastSeen();
+    if (last.isPresent()) {
+      ClusterProcesses.abort(last.get().process());
+    }
+  }
+
+  public void kill(PostgresqlCluster cluster) throws IOException {
+    find(cluster);
+    killLastSeen();
+    killAll(cluster);
     cleanUpUnit(cluster.instance());
   }
 
@@ -319,7 +352,6 @@ public final class ServerControl {
         // It only shortens the checkpoint of the shutdown, during which no client is served.
       }
     }
-    List<ClusterProcesses.Entry> main = List.of(postmaster.process());
     postmaster.process().signal(ClusterProcesses.SIGINT);
     for (ClusterProcesses.Entry process : ClusterProcesses.ofServer(cluster)) {
       if (process.suspended()) {
@@ -328,13 +360,7 @@ public final class ServerControl {
     }
     postmaster.process().signal(ClusterProcesses.SIGCONT);
     if (!awaitShutdown(cluster, postmaster)) {
-      shutDownImmediately(main);
-    }
-  }
-
-  private static void shutDownImmediately(List<ClusterProcesses.Entry> main) throws IOException {
-    if (!ClusterProcesses.signalAndWait(main, ClusterProcesses.SIGQUIT, IMMEDIATE_SHUTDOWN_MAX)) {
-      ClusterProcesses.kill(main);
+      ClusterProcesses.abort(postmaster.process());
     }
   }
 
@@ -342,10 +368,21 @@ public final class ServerControl {
       throws IOException {
     long start = System.nanoTime();
     long checked = start;
+    long workedAt = start;
+    long ticks = 0;
     while (postmaster.process().isAlive() && find(cluster).isPresent()) {
       if (System.nanoTime() - checked > CLIENT_CHECK_INTERVAL.toNanos()) {
         LingeringClients.end(postmaster, Duration.ofNanos(System.nanoTime() - start));
         checked = System.nanoTime();
+        long before = ticks;
+        ticks =
+            ClusterProcesses.cpuTicksOf(
+                ClusterProcesses.childrenOf(postmaster, ClusterProcesses.SENDER));
+        if (ticks != before || !cluster.isShutDown()) {
+          workedAt = checked;
+        } else if (checked - workedAt > IDLE_SENDER_MAX.toNanos()) {
+          LingeringClients.terminate(postmaster, ClusterProcesses.SENDER);
+        }
       }
       if (!ClusterProcesses.pause(start, FAST_SHUTDOWN_MAX)) {
         return false;

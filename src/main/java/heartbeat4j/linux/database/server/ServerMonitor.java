@@ -24,6 +24,9 @@ public final class ServerMonitor implements AutoCloseable {
   /** A refused connection is not tried again sooner, because the server logs each attempt. */
   private static final Duration RETRY_INTERVAL = Duration.ofSeconds(2);
 
+  /** A primary whose log is not flushed for this long commits nothing, although it answers. */
+  private static final Duration FLUSH_MAX = Duration.ofSeconds(5);
+
   private static final String LAST_CHECKPOINT =
       "SELECT timeline_id, redo_lsn FROM pg_control_checkpoint();";
 
@@ -55,6 +58,11 @@ public final class ServerMonitor implements AutoCloseable {
 
     /** The end of the log with which a replica has started. */
     Optional<LogPosition> localEnd = Optional.empty();
+
+    /** A primary's flush position, and when it was last seen to advance or not to be awaited. */
+    LogPosition flushed = LogPosition.NONE;
+
+    long flushedAt;
 
     volatile String loadTime = "";
 
@@ -134,10 +142,15 @@ public final class ServerMonitor implements AutoCloseable {
 
   /** The flush position may lie within a record, which a crash discards; an insert position not. */
   private static Reading readPrimary(Connection current, ServerSample sample) throws IOException {
-    if (!current.commits.examine(current.session, sample, ANSWER_MAX)) {
+    LogPosition flushed = sample.flushed();
+    if (!sample.awaitsFlush() || !flushed.equals(current.flushed)) {
+      current.flushed = flushed;
+      current.flushedAt = System.nanoTime();
+    }
+    if (System.nanoTime() - current.flushedAt >= FLUSH_MAX.toNanos()
+        || !current.commits.examine(current.session, sample, ANSWER_MAX)) {
       return new Reading.Unanswered(Activity.UNRESPONSIVE);
     }
-    LogPosition flushed = sample.flushed();
     LogPosition inserted = new LogPosition(flushed.timeline(), sample.offset());
     if (flushed.hasReached(inserted)) {
       current.secured = inserted;

@@ -24,6 +24,7 @@ import java.util.stream.Stream;
  * @param receiverStarted a replica has read its local log to the end, and has asked for more
  * @param streamingFrom the address from which a replica receives the log, or empty
  * @param oldestWaiting the lowest transaction number among the waiting commits, or 0
+ * @param awaitsFlush a process of a primary writes or flushes the log, or waits for another to
  * @param snapshot which transactions had ended before the offset was read, as a pg_snapshot
  * @param limitsIfPaused {@link ManagedSettings#RUNNING_LIMITS} while the replay is paused
  * @param senders the replication connections, newest first
@@ -39,6 +40,7 @@ public record ServerSample(
     String streamingFrom,
     int waitingCommits,
     long oldestWaiting,
+    boolean awaitsFlush,
     String snapshot,
     Settings settings,
     List<Long> limitsIfPaused,
@@ -58,10 +60,14 @@ public record ServerSample(
         translate(current_setting('synchronous_standby_names'), E'\\t\\n\\r', '   '),
         translate(current_setting('primary_conninfo'), E'\\t\\n\\r', '   '),
         CASE WHEN NOT recovery THEN '' WHEN pg_is_wal_replay_paused() THEN %s END,
-        waiting.oldest, current_setting('recovery_target_timeline'), pg_conf_load_time()
+        waiting.oldest, current_setting('recovery_target_timeline'), pg_conf_load_time(),
+        waiting.flushing > 0
         FROM pg_is_in_recovery() recovery
-        CROSS JOIN LATERAL (SELECT count(*), coalesce(min(backend_xid::text::bigint), 0) AS oldest
-          FROM pg_stat_get_activity(NULL) WHERE NOT recovery AND wait_event = 'SyncRep') waiting
+        CROSS JOIN LATERAL (SELECT count(*) FILTER (WHERE wait_event = 'SyncRep'),
+          coalesce(min(backend_xid::text::bigint) FILTER (WHERE wait_event = 'SyncRep'), 0) oldest,
+          count(*) FILTER (WHERE lower(wait_event) IN
+            ('walwrite', 'walsync', 'walinsert', 'walbufmapping')) flushing
+          FROM pg_stat_get_activity(NULL) WHERE NOT recovery) waiting
         LEFT JOIN pg_stat_get_wal_receiver() receiver ON receiver.status = 'streaming';
       PREPARE senders AS SELECT 'sender', a.application_name,
         pg_get_userbyid(a.usesysid) = '%s', host(a.client_addr),
@@ -109,6 +115,7 @@ public record ServerSample(
           server.get(5).isEmpty() ? "" : ConnectionStrings.address(server.get(5), server.get(6)),
           Integer.parseInt(server.get(7)),
           Long.parseLong(server.get(13)),
+          server.get(16).equals("t"),
           server.get(8),
           new Settings(
               server.get(9).equals("on"),

@@ -1,6 +1,7 @@
 package heartbeat4j.protocol.replication.model;
 
 import heartbeat4j.protocol.model.NodeName;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -38,6 +39,9 @@ public record DatabaseState(
 
   /** The upstream after {@link DriverOperation.Detach}. */
   public static final String DETACHED = "nobody";
+
+  /** A disk that has made no progress for this long is reported as hanging. */
+  public static final Duration DISK_HANG_TIME = Duration.ofSeconds(8);
 
   /** The state before {@link #withChecks}. */
   public DatabaseState(
@@ -89,7 +93,7 @@ public record DatabaseState(
     STOPPED,
     /** It runs but refuses connections, for example while it starts, recovers or shuts down. */
     BUSY,
-    /** It runs, and has not answered in time. */
+    /** It runs, and has not answered in time, or is a primary that cannot commit. */
     UNRESPONSIVE,
     /** It accepts connections, but refuses the driver's. The positions come from its files. */
     INACCESSIBLE,
@@ -159,6 +163,27 @@ public record DatabaseState(
         recoveryProgress,
         keptBytes,
         found);
+  }
+
+  /** A primary cannot commit then, even if it answers queries. */
+  public DatabaseState withHangingDisk(UnmetCondition condition) {
+    return (isRunningAsPrimary() ? asUnresponsive() : this)
+        .withChecks(readiness.with(List.of(condition)), progress, keptLogBytes, origin);
+  }
+
+  public DatabaseState asUnresponsive() {
+    LogPosition none = LogPosition.NONE;
+    return new DatabaseState(
+            data,
+            Activity.UNRESPONSIVE,
+            systemId,
+            none,
+            none,
+            address,
+            upstream,
+            false,
+            Optional.empty())
+        .withChecks(readiness, progress, keptLogBytes, origin);
   }
 
   /** Whether the log has that position; a later timeline can have forked off before it. */

@@ -12,9 +12,14 @@ public sealed interface DriverOperation {
   record Start() implements DriverOperation {}
 
   /**
-   * Stops the server cleanly or, after a limit, immediately. It succeeds once no process is left.
+   * Stops the server cleanly or, after a limit, immediately. It succeeds once no process can run. A
+   * killed one may still be stuck in the kernel, and no operation starts the server or changes the
+   * data until it has ended.
    */
   record Stop() implements DriverOperation {}
+
+  /** As {@link Stop}, but always immediately. */
+  record Kill() implements DriverOperation {}
 
   /**
    * Makes every check and write that {@link Require} and {@link Promote} will need, without any

@@ -32,7 +32,7 @@ public sealed interface ReplicationRequest {
     }
   }
 
-  /** Asks whether a primary runs here. A primary that does not respond gets no answer. */
+  /** Asks whether a primary runs here. While it hangs, the answer waits for the stall time. */
   record Status() implements ReplicationRequest {}
 
   /** Replaces this node's data by a copy of the primary's. */

@@ -14,6 +14,7 @@ import java.util.List;
  * @param dataNodes the members that may run its group, and so keep a replica
  * @param alone the primary may acknowledge commits without a replica
  * @param timeout how long a commit waits for a replica that makes no progress
+ * @param stallTime a primary that has not responded for this long has failed
  * @param rewind a former primary's unacknowledged changes are discarded automatically
  * @param suspended its group is in maintenance or disabled, so no server is started, stopped or
  *     rewound without a request. A running primary still drops and adds its replica.
@@ -25,6 +26,7 @@ public record ReplicationSettings(
     List<NodeName> dataNodes,
     boolean alone,
     Duration timeout,
+    Duration stallTime,
     boolean rewind,
     boolean suspended) {
   public ReplicationSettings {

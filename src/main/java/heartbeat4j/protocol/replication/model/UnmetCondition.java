@@ -58,6 +58,7 @@ public record UnmetCondition(Kind kind, String cause, NextStep remedy) {
     DISK_FULL(Impact.PLANNED_MOVE, "the disk for the log on %s is almost full"),
     DATABASE_UNUSABLE(Impact.PLANNED_MOVE, "a database does not work on %s"),
     SETTINGS_NOT_APPLICABLE(Impact.PROMOTION, "the cluster cannot change the settings on %s"),
+    DISK_HANGS(Impact.START, "a disk of the database on %s hangs"),
     LOG_MISSING(Impact.START, "the directory with the log on %s is missing"),
     RELOAD_IGNORED(Impact.START, "the server on %s ignores every reload"),
     PACKAGE_CHANGING(Impact.START, "the server on %s waits for its package");
