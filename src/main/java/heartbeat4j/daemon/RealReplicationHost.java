@@ -55,8 +55,13 @@ final class RealReplicationHost implements ReplicationHost {
       }
 
       @Override
-      public List<NodeName> unhealthyPeers(GroupName group) {
-        return engine.unhealthyPeers(group);
+      public List<NodeName> unhealthyNodes(GroupName group) {
+        return engine.unhealthyNodes(group);
+      }
+
+      @Override
+      public boolean isGivingUp(GroupName group, Resource resource) {
+        return managesResources && engine.isGivingUp(group, resource);
       }
 
       @Override

@@ -130,7 +130,12 @@ final class FakeReplicationHost implements ReplicationHost, CoreState {
   }
 
   @Override
-  public List<NodeName> unhealthyPeers(GroupName group) {
+  public boolean isGivingUp(GroupName group, Resource resource) {
+    return false;
+  }
+
+  @Override
+  public List<NodeName> unhealthyNodes(GroupName group) {
     return List.of();
   }
 

@@ -4,6 +4,7 @@ import static heartbeat4j.sim.world.Time.SECOND;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.replication.model.ReplicationEvent;
 import heartbeat4j.protocol.replication.model.ReplicationRequest;
 import heartbeat4j.sim.checks.Exemptions;
 import heartbeat4j.sim.database.RulesCluster.Host;
@@ -98,7 +99,12 @@ class CurrentReplicaTest {
 
   @Test
   void standbyDrainsTheReaders() {
-    database.member(carol).orElseThrow().setAvoidedMembers(Set.of(carol), List.of());
+    database
+        .member(carol)
+        .orElseThrow()
+        .setAvoidedMembers(
+            new ReplicationEvent.AvoidedMembersChanged(
+                Set.of(carol), List.of(), /* givingUp= */ false));
 
     assertCurrentFor(5, bob);
   }

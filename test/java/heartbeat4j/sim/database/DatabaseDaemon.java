@@ -11,6 +11,7 @@ import heartbeat4j.protocol.model.resource.Verb;
 import heartbeat4j.protocol.model.step.Action;
 import heartbeat4j.protocol.model.step.Event;
 import heartbeat4j.protocol.replication.model.ReplicationAction;
+import heartbeat4j.protocol.replication.model.ReplicationEvent;
 import heartbeat4j.protocol.replication.model.ReplicationMessage;
 import heartbeat4j.protocol.replication.model.ReplicationRequest;
 import heartbeat4j.protocol.replication.wire.ReplicationCodec;
@@ -71,7 +72,11 @@ public final class DatabaseDaemon implements DaemonHost {
       member.configure(group.settingsOf(machine, file, suspended));
     }
     member.setDeadMembers(engine.deadPeers());
-    member.setAvoidedMembers(engine.standbyNodes(), engine.unhealthyPeers(ReplicatedGroup.NAME));
+    member.setAvoidedMembers(
+        new ReplicationEvent.AvoidedMembersChanged(
+            engine.standbyNodes(),
+            engine.unhealthyNodes(ReplicatedGroup.NAME),
+            engine.isGivingUp(ReplicatedGroup.NAME, ReplicatedGroup.RESOURCE)));
     if (reloaded || !engine.generation().equals(generation)) {
       generation = engine.generation();
       eligibility.ifPresent(this::reportEligibility);

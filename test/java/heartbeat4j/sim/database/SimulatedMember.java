@@ -20,7 +20,6 @@ import heartbeat4j.protocol.replication.model.StoredCopy;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
@@ -120,8 +119,7 @@ public final class SimulatedMember {
     }
   }
 
-  void setAvoidedMembers(Set<NodeName> standby, List<NodeName> unhealthy) {
-    var members = new ReplicationEvent.AvoidedMembersChanged(standby, unhealthy);
+  void setAvoidedMembers(ReplicationEvent.AvoidedMembersChanged members) {
     if (!members.equals(avoidedMembers)) {
       avoidedMembers = members;
       step(members);

@@ -13,7 +13,6 @@ import heartbeat4j.protocol.model.NodeUuid;
 import heartbeat4j.protocol.model.Notice;
 import heartbeat4j.protocol.model.message.Body;
 import heartbeat4j.protocol.model.message.ClientEvent;
-import heartbeat4j.protocol.model.message.HealthPenalty;
 import heartbeat4j.protocol.model.message.Message;
 import heartbeat4j.protocol.model.policy.Check;
 import heartbeat4j.protocol.model.policy.Policy;
@@ -498,12 +497,14 @@ public final class Engine implements EventLoop.Driven {
     return node.standbyNodes();
   }
 
-  /** The peers that report a failed health check or monitor of the group. */
-  public List<NodeName> unhealthyPeers(GroupName group) {
-    return node.peers().stream()
-        .filter(it -> it.healthReport().penalty().penaltyFor(group) == HealthPenalty.UNHEALTHY)
-        .map(Peer::name)
-        .toList();
+  /** See {@link Node#unhealthyNodes}. */
+  public List<NodeName> unhealthyNodes(GroupName group) {
+    return node.unhealthyNodes(group);
+  }
+
+  /** Whether this node is stopping the group, or would, so that another node can have it. */
+  public boolean isGivingUp(GroupName group, Resource resource) {
+    return !node.wantsGroup(group) && node.isEnabledAndManaged(group, resource);
   }
 
   /** See {@link Node#owns}. */

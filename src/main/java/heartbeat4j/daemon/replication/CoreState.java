@@ -16,7 +16,10 @@ public interface CoreState {
 
   Set<NodeName> standbyNodes();
 
-  List<NodeName> unhealthyPeers(GroupName group);
+  List<NodeName> unhealthyNodes(GroupName group);
+
+  /** Whether this node is stopping the group, or would, so that another node can have it. */
+  boolean isGivingUp(GroupName group, Resource resource);
 
   /** Whether this node owns the group, and is not giving it up. */
   boolean owns(GroupName group);

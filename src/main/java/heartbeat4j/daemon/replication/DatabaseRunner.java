@@ -20,7 +20,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -149,8 +148,7 @@ final class DatabaseRunner {
     }
   }
 
-  void setAvoidedMembers(Set<NodeName> standby, List<NodeName> unhealthy) {
-    var members = new ReplicationEvent.AvoidedMembersChanged(standby, unhealthy);
+  void setAvoidedMembers(ReplicationEvent.AvoidedMembersChanged members) {
     if (isLoaded() && !members.equals(avoidedMembers)) {
       avoidedMembers = members;
       step(members);

@@ -15,6 +15,7 @@ import heartbeat4j.protocol.model.resource.ScriptResult;
 import heartbeat4j.protocol.model.resource.Verb;
 import heartbeat4j.protocol.model.step.Action;
 import heartbeat4j.protocol.replication.CommonReplica;
+import heartbeat4j.protocol.replication.model.ReplicationEvent;
 import heartbeat4j.protocol.replication.model.ReplicationRequest;
 import heartbeat4j.protocol.replication.model.ReplicationView;
 import heartbeat4j.protocol.replication.wire.ReplicationCodec;
@@ -111,13 +112,16 @@ public final class ReplicationManager implements AutoCloseable {
     isOwned = core::owns;
     for (DatabaseRunner runner : List.copyOf(runners.values())) {
       boolean listed = isListed(runner);
+      GroupName group = runner.database().group();
       runner.setSuspended(
-          shuttingDown
-              || !listed
-              || !core.isEnabledAndManaged(runner.database().group(), runner.resource()));
+          shuttingDown || !listed || !core.isEnabledAndManaged(group, runner.resource()));
       runner.setDeadMembers(core.deadPeers());
-      runner.setAvoidedMembers(core.standbyNodes(), core.unhealthyPeers(runner.database().group()));
-      runner.setCommonReplica(findCommonReplica(runner.database().group(), core));
+      runner.setAvoidedMembers(
+          new ReplicationEvent.AvoidedMembersChanged(
+              core.standbyNodes(),
+              core.unhealthyNodes(group),
+              core.isGivingUp(group, runner.resource())));
+      runner.setCommonReplica(findCommonReplica(group, core));
       if (rejoined) {
         runner.reportEligibility();
       }

@@ -28,6 +28,7 @@ import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.NodeUuid;
 import heartbeat4j.protocol.model.message.Acknowledgement;
 import heartbeat4j.protocol.model.message.Body;
+import heartbeat4j.protocol.model.message.HealthPenalty;
 import heartbeat4j.protocol.model.message.Message;
 import heartbeat4j.protocol.model.policy.CurrentPolicy;
 import heartbeat4j.protocol.model.policy.Policy;
@@ -75,6 +76,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.stream.Stream;
 
 /**
  * One generation of a cluster node, as a deterministic function: pass it the time and one event,
@@ -846,6 +848,18 @@ public final class Node implements ClusterView {
 
   public Set<NodeName> standbyNodes() {
     return condition.admin().currentRestrictions().standby();
+  }
+
+  /** The members, this node too, on which a health check or a monitor of the group has failed. */
+  public List<NodeName> unhealthyNodes(GroupName group) {
+    Stream<NodeName> self =
+        Stream.of(policy.get().self())
+            .filter(_ -> condition.checks().penalty().penaltyFor(group) == HealthPenalty.UNHEALTHY);
+    Stream<NodeName> others =
+        peers().stream()
+            .filter(it -> it.healthReport().penalty().penaltyFor(group) == HealthPenalty.UNHEALTHY)
+            .map(Peer::name);
+    return Stream.concat(self, others).toList();
   }
 
   /** Whether this node owns the group, and is not giving it up. */

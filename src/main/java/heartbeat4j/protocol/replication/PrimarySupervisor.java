@@ -12,6 +12,7 @@ import heartbeat4j.protocol.replication.model.Requirement;
 import heartbeat4j.protocol.replication.model.ServerCondition;
 import heartbeat4j.protocol.replication.model.ServerReadiness;
 import heartbeat4j.protocol.replication.model.UnmetCondition;
+import heartbeat4j.protocol.replication.register.MemberCopies;
 import heartbeat4j.protocol.replication.register.Proposal;
 import heartbeat4j.protocol.replication.register.RecordChange;
 import java.time.Duration;
@@ -39,6 +40,9 @@ final class PrimarySupervisor {
   /** How often the record's position follows the floor; each time, every member writes its copy. */
   private static final Duration POSITION_INTERVAL = Duration.ofSeconds(30);
 
+  /** A group that has not left an unhealthy node by then stays, for example by a manual move. */
+  private static final Duration HANDOVER_DELAY_MAX = Duration.ofSeconds(30);
+
   private final ReplicationContext context;
   private final LocalServer server;
   private final CommitWatch commits = new CommitWatch();
@@ -47,7 +51,13 @@ final class PrimarySupervisor {
   private Optional<LocalServer.Call> require = Optional.empty();
   private Moment requireAgainAt = Moment.LONG_AGO;
   private Moment positionDueAt = Moment.LONG_AGO;
+  private Moment unhealthySince = Moment.NEVER;
   private long lastInspection;
+
+  // Without a session: the position that the replica has last reported, and since when the log has
+  // been beyond it.
+  private LogPosition replicaEnd = LogPosition.NONE;
+  private Moment behindSince = Moment.NEVER;
 
   /** The ends of the log at the last inspection, and at the one before it. */
   private long logEnd = Long.MAX_VALUE;
@@ -65,8 +75,10 @@ final class PrimarySupervisor {
     proposal = proposal.filter(it -> it.result().isEmpty());
     Optional<ReplicationRecord> record =
         context.register().chosen().filter(it -> it.primary().equals(context.self()));
+    boolean unhealthy = context.peers().isUnhealthy(context.self());
+    unhealthySince = unhealthy ? Moment.earlier(unhealthySince, now) : Moment.NEVER;
     Optional<ServerInspection> observed =
-        server.current().filter(it -> it.state().primary().isPresent());
+        server.current().filter(it -> it.state().activity().acceptsConnections());
     if (proposal.isEmpty() && record.isPresent() && observed.isPresent()) {
       decide(now, observed.get(), record.get());
     }
@@ -92,6 +104,11 @@ final class PrimarySupervisor {
       return;
     }
     DatabaseState state = observed.state();
+    if (state.primary().isEmpty()) {
+      decideWithoutSession(now, state, record);
+      return;
+    }
+    behindSince = Moment.NEVER;
     if (record.replica().isPresent()) {
       keepOrDrop(now, state, record, record.replica().get());
     } else {
@@ -102,6 +119,36 @@ final class PrimarySupervisor {
     }
   }
 
+  /** The files and the reports suffice to give up a replica, but not to admit one. */
+  private void decideWithoutSession(Moment now, DatabaseState state, ReplicationRecord record) {
+    admission = Optional.empty();
+    if (record.replica().isEmpty()) {
+      enforce(now, context.settings().requirementWithoutReplica(), Optional.empty());
+    } else if (hasStoppedFollowing(now, state, record) && context.settings().alone()) {
+      if (isNeededForTakeover(now, record.replica().get())) {
+        stopIfGivingUp(record.replica().get());
+      } else {
+        giveUp(record.replica().get(), "it does not follow the log");
+      }
+    }
+  }
+
+  /** A replica that streams and passes its checks has whatever this server has sent. */
+  private boolean hasStoppedFollowing(Moment now, DatabaseState state, ReplicationRecord record) {
+    PeerReports peers = context.peers();
+    NodeName node = record.replica().orElseThrow();
+    LogPosition reported = LogPosition.later(peers.floorOf(record), peers.securedBy(node));
+    if (!replicaEnd.hasReached(reported) || replicaEnd.hasReached(state.logEnd())) {
+      replicaEnd = LogPosition.later(replicaEnd, reported);
+      behindSince = Moment.NEVER;
+    } else {
+      behindSince = Moment.earlier(behindSince, now);
+    }
+    Duration limit = Durations.longer(context.settings().timeout(), MemberCopies.LIFETIME);
+    return context.isDue(now, behindSince.plus(limit))
+        && !(peers.reports(node, ServerCondition.STREAMING) && isReady(node));
+  }
+
   private void keepOrDrop(
       Moment now, DatabaseState state, ReplicationRecord record, NodeName node) {
     DatabaseState.Primary primary = state.primary().orElseThrow();
@@ -109,11 +156,17 @@ final class PrimarySupervisor {
       admission = Optional.empty();
       context.log(Notice.Level.INFO, node + " is the synchronous replica", "it has caught up");
     }
+    boolean needed =
+        primary.hazard().isEmpty() && isPermitted(record, node) && isNeededForTakeover(now, node);
     Optional<String> reason =
-        findBreach(primary, node).or(() -> findReasonToGiveUp(primary, record, node));
+        findBreach(primary, node)
+            .or(() -> findReasonToGiveUp(primary, record, node).filter(_ -> !needed));
     if (reason.isPresent()) {
-      context.log(Notice.Level.WARN, "giving up the synchronous replica " + node, reason.get());
-      propose(context::withoutReplica);
+      giveUp(node, reason.get());
+      return;
+    }
+    if (needed && (commits.isBlocking(context.settings().timeout()) || commits.isLeftBehind())) {
+      stopIfGivingUp(node);
       return;
     }
     primary
@@ -121,7 +174,37 @@ final class PrimarySupervisor {
         .map(it -> new LogPosition(state.logEnd().timeline(), it.replayed()))
         .filter(it -> it.offset() > 0 && state.logEnd().hasReached(it))
         .ifPresent(it -> context.peers().raiseFloor(record.lineage().number(), it));
-    enforce(now, new Requirement.Replica(node), primary);
+    enforce(now, new Requirement.Replica(node), Optional.of(primary));
+  }
+
+  private void giveUp(NodeName node, String reason) {
+    context.log(Notice.Level.WARN, "giving up the synchronous replica " + node, reason);
+    propose(context::withoutReplica);
+  }
+
+  /** Without that replica, the group could run only on this node, which it is about to leave. */
+  private boolean isNeededForTakeover(Moment now, NodeName node) {
+    boolean awaitsHandover =
+        context.peers().isUnhealthy(context.self())
+            && !context.settings().suspended()
+            && !commits.isLeftBehind()
+            && !context.isDue(now, unhealthySince.plus(HANDOVER_DELAY_MAX));
+    return context.peers().isFitToTakeOver(node)
+        && (awaitsHandover || context.peers().isThisNodeGivingUp());
+  }
+
+  /**
+   * The commit that waits may be that of a resource which stops before the database. Ending only
+   * its session would show its rows to the other sessions, although the takeover discards them.
+   */
+  private void stopIfGivingUp(NodeName node) {
+    if (context.peers().isThisNodeGivingUp()) {
+      context.log(
+          Notice.Level.WARN,
+          "stopping the primary before its turn",
+          "%s does not confirm its commits, and must stay able to take over".formatted(node));
+      LocalServer.Call _ = server.run(new DriverOperation.Stop());
+    }
   }
 
   /** Why the named replica may lack an acknowledged commit. */
@@ -207,10 +290,10 @@ final class PrimarySupervisor {
     }
     if (admission.isEmpty()) {
       context.peers().raiseFloor(record.lineage().number(), state.secured());
-      enforce(now, context.settings().requirementWithoutReplica(), primary);
+      enforce(now, context.settings().requirementWithoutReplica(), Optional.of(primary));
       return;
     }
-    enforce(now, new Requirement.Replica(admission.get().node()), primary);
+    enforce(now, new Requirement.Replica(admission.get().node()), Optional.of(primary));
     if (server.isBusy() || require.flatMap(LocalServer.Call::failure).isPresent()) {
       admission = Optional.of(new ReplicaAdmission(context, admission.get().node()));
     } else {
@@ -248,11 +331,12 @@ final class PrimarySupervisor {
   }
 
   /** Writes the requirement when it changes, and again while it is not in force. */
-  private void enforce(Moment now, Requirement wanted, DatabaseState.Primary primary) {
+  private void enforce(Moment now, Requirement wanted, Optional<DatabaseState.Primary> primary) {
     DriverOperation operation = new DriverOperation.Require(wanted);
     boolean changed = require.filter(it -> it.operation().equals(operation)).isEmpty();
     Optional<String> failure = require.flatMap(LocalServer.Call::failure);
-    boolean inForce = failure.isEmpty() && primary.requirement().equals(wanted);
+    boolean inForce =
+        failure.isEmpty() && primary.stream().allMatch(it -> it.requirement().equals(wanted));
     if (changed || (!inForce && context.isDue(now, requireAgainAt))) {
       requireAgainAt = now.plus(REQUIRE_RETRY);
       failure.ifPresent(it -> context.log(Notice.Level.WARN, "cannot change the setting", it));

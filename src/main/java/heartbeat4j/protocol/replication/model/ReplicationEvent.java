@@ -27,12 +27,13 @@ public sealed interface ReplicationEvent {
    * The members on which the group should not run; at first there are none.
    *
    * @param standby those that an operator has put in standby
-   * @param unhealthy the peers on which a health check or a monitor of the group has failed
+   * @param unhealthy those on which a health check or a monitor of the group has failed
+   * @param givingUp this node does not want the group, and stops whatever runs of it
    */
-  record AvoidedMembersChanged(Set<NodeName> standby, List<NodeName> unhealthy)
+  record AvoidedMembersChanged(Set<NodeName> standby, List<NodeName> unhealthy, boolean givingUp)
       implements ReplicationEvent {
     public static final AvoidedMembersChanged NONE =
-        new AvoidedMembersChanged(new TreeSet<>(), List.of());
+        new AvoidedMembersChanged(new TreeSet<>(), List.of(), /* givingUp= */ false);
   }
 
   /**
