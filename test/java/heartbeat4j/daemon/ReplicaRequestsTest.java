@@ -5,10 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import heartbeat4j.daemon.control.ControlAnswer;
 import heartbeat4j.daemon.control.ControlRequest;
 import heartbeat4j.daemon.control.ControlRequest.CopyResult;
+import heartbeat4j.daemon.control.ResourceScope;
 import heartbeat4j.daemon.history.HistoryEvent;
 import heartbeat4j.daemon.replication.ReplicationManager.Reply;
 import heartbeat4j.protocol.model.resource.Group;
@@ -127,6 +129,51 @@ class ReplicaRequestsTest {
         List.of("ha replica copy", "192.0.2.10", "ha replica accept-loss", "192.0.2.10"),
         List.of(copied.subject(), copied.group(), lost.subject(), lost.group()));
     assertEquals(Optional.empty(), CommandEvents.of(new CopyResult(NAME), groups));
+  }
+
+  @Test
+  void onlyRequestsThatMayMoveTheDatabaseWaitForItsReplica() {
+    StatusDocument onAlice = new DatabaseFixture().seenBy(DatabaseFixture.ALICE).document();
+    StatusDocument onBob = new DatabaseFixture().seenBy(DatabaseFixture.BOB).document();
+    List<ControlRequest.MayMove> all =
+        List.of(
+            moveTo("Bob"),
+            moveTo("alice"),
+            new ControlRequest.Administer("standby", true, 0, "root", ""),
+            new ControlRequest.Administer("standby", true, 0, "root", "alice"),
+            new ControlRequest.Administer("standby", false, 0, "root", "alice"),
+            new ControlRequest.Administer("maintenance", true, 0, "root", ""),
+            new ControlRequest.Standby(ResourceScope.ALL),
+            new ControlRequest.Takeover(ResourceScope.ALL));
+
+    assertEquals(List.of(1, 0, 1, 1, 0, 0, 1, 0), countMoved(onAlice, all));
+    assertEquals(List.of(1, 0, 0, 1, 0, 0, 0, 1), countMoved(onBob, all));
+  }
+
+  private static List<Integer> countMoved(StatusDocument status, List<ControlRequest.MayMove> all) {
+    return all.stream().map(it -> ReplicaRequests.findMovedDatabases(status, it).size()).toList();
+  }
+
+  @Test
+  void moveGoesOnAfterTheChecksOfAllDatabases() {
+    ControlAnswer begun = ControlAnswer.Ok.of();
+    requests.checkReplicas(List.of("one", "other"), answers::add, () -> answers.add(begun));
+
+    replies.getFirst().accept(new Reply(Result.SUCCEEDED, ""));
+    assertEquals(List.of(), answers);
+    replies.getLast().accept(new Reply(Result.SUCCEEDED, ""));
+
+    assertEquals(List.of(begun), answers);
+  }
+
+  @Test
+  void moveIsRefusedIfTheChecksOfOneDatabaseDoNotEnd() {
+    requests.checkReplicas(List.of("one", "other"), answers::add, () -> fail("the move goes on"));
+
+    replies.getFirst().accept(new Reply(Result.FAILED, "too slow"));
+    replies.getLast().accept(new Reply(Result.SUCCEEDED, ""));
+
+    assertEquals(List.of(new ControlAnswer.Refused("too slow")), answers);
   }
 
   @Test

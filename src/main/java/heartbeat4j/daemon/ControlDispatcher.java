@@ -194,9 +194,7 @@ final class ControlDispatcher implements ControlHandler {
     Event.OperatorCommand command = toAdministerCommand(request);
     Consumer<ControlAnswer> reply = answer -> pending.reply(labelTranslator().label(answer));
     boolean evacuates =
-        request.on()
-            && AdminSetting.Kind.parse(request.kind()).orElseThrow() == AdminSetting.Kind.STANDBY
-            && !context.configuration().databases().isEmpty();
+        ReplicaRequests.isStandby(request) && !context.configuration().databases().isEmpty();
     carryOut(
         pending,
         engine -> {
@@ -249,7 +247,28 @@ final class ControlDispatcher implements ControlHandler {
     context
         .eventLoop()
         .post(engine -> {
-          if (pending.tryBegin()) {
+          if (!pending.tryBegin()) {
+            return;
+          }
+          List<String> moved =
+              pending.request() instanceof ControlRequest.MayMove move
+                      && !context.configuration().databases().isEmpty()
+                  ? ReplicaRequests.findMovedDatabases(components.buildStatus(engine), move)
+                  : List.of();
+          if (moved.isEmpty()) {
+            change.accept(engine);
+          } else {
+            replicaRequests.checkReplicas(
+                moved, pending::reply, () -> continueWith(pending, change));
+          }
+        });
+  }
+
+  private void continueWith(PendingRequest pending, Consumer<Engine> change) {
+    context
+        .eventLoop()
+        .postWithoutBlocking(engine -> {
+          if (pending.tryContinue()) {
             change.accept(engine);
           }
         });

@@ -43,12 +43,22 @@ final class PendingRequest {
    * Returns false if it is too late for that; the request has then been answered.
    */
   boolean tryBegin() {
-    if (isClientGone()) {
-      cancel("the command has timed out or was interrupted");
-    } else if (clock.get().hasReached(beginBy)) {
+    if (tryContinue() && clock.get().hasReached(beginBy)) {
       cancel("the daemon was too busy to begin it in time; try again");
     }
     return !isAnswered();
+  }
+
+  /** As {@link #tryBegin}, after a wait that is part of the request's completion time. */
+  boolean tryContinue() {
+    if (isClientGone()) {
+      cancel("the command has timed out or was interrupted");
+    }
+    return !isAnswered();
+  }
+
+  ControlRequest request() {
+    return request;
   }
 
   private void cancel(String reason) {

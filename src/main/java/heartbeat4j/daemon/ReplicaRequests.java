@@ -4,15 +4,18 @@ import heartbeat4j.daemon.control.ControlAnswer;
 import heartbeat4j.daemon.control.ControlRequest;
 import heartbeat4j.daemon.control.ControlRequest.CopyResult;
 import heartbeat4j.daemon.replication.ReplicationManager.Reply;
+import heartbeat4j.protocol.model.AdminSetting;
 import heartbeat4j.protocol.model.ControlCharacters;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.status.DatabaseStatus;
 import heartbeat4j.protocol.model.status.StatusDocument;
 import heartbeat4j.protocol.replication.model.ReplicationRequest;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -94,15 +97,68 @@ final class ReplicaRequests {
         Stream.concat(Stream.of(firstLines), Stream.of(text)).filter(it -> !it.isEmpty()).toList());
   }
 
+  /** The databases that the request may move to their synchronous replicas. */
+  static List<String> findMovedDatabases(StatusDocument status, ControlRequest.MayMove request) {
+    return status.databases().stream()
+        .filter(it -> it.record().filter(roles -> mayMove(status, request, it, roles)).isPresent())
+        .map(DatabaseStatus::name)
+        .toList();
+  }
+
+  private static boolean mayMove(
+      StatusDocument status,
+      ControlRequest.MayMove request,
+      DatabaseStatus database,
+      DatabaseStatus.Roles roles) {
+    return switch (request) {
+      case ControlRequest.Standby _ -> roles.primary().equals(status.self());
+      case ControlRequest.Takeover _ -> roles.replica().equals(Optional.of(status.self()));
+      case ControlRequest.Move move ->
+          roles.replica().equals(Optional.of(nodeNamed(status, move.node())))
+              && status
+                  .findGroup(move.group())
+                  .filter(it -> it.name().equals(database.group()))
+                  .isPresent();
+      case ControlRequest.Administer setting ->
+          isStandby(setting) && roles.primary().equals(nodeNamed(status, setting.target()));
+    };
+  }
+
+  static boolean isStandby(ControlRequest.Administer setting) {
+    return setting.on()
+        && AdminSetting.Kind.parse(setting.kind()).orElseThrow() == AdminSetting.Kind.STANDBY;
+  }
+
+  private static String nodeNamed(StatusDocument status, String target) {
+    return target.isEmpty()
+        ? status.self()
+        : status.findNode(target).map(StatusDocument.Node::name).orElse(target);
+  }
+
+  /** Goes on once the replicas of all these databases have repeated their checks, or refuses. */
+  void checkReplicas(List<String> databases, Consumer<ControlAnswer> refuse, Runnable goOn) {
+    Set<String> awaited = new HashSet<>(databases);
+    for (String database : databases) {
+      var _ =
+          rules.submit(
+              database,
+              new ReplicationRequest.CheckReplica(),
+              reply -> {
+                if (reply.result() != ReplicationRequest.Result.SUCCEEDED) {
+                  refuse.accept(new ControlAnswer.Refused(reply.text()));
+                } else if (awaited.remove(database) && awaited.isEmpty()) {
+                  goOn.run();
+                }
+              });
+    }
+  }
+
   /**
    * Refuses the standby of a primary's node if the operator expects a move that would fail: another
    * data node is online and not in standby, but none can take over.
    */
   static Optional<String> findStandbyRefusal(StatusDocument status, String target) {
-    String node =
-        target.isEmpty()
-            ? status.self()
-            : status.findNode(target).map(StatusDocument.Node::name).orElse(target);
+    String node = nodeNamed(status, target);
     for (DatabaseStatus database : status.databases()) {
       boolean serves =
           database.findMember(node).filter(it -> it.canTakeOver().isEmpty()).isPresent();

@@ -53,6 +53,11 @@ final class FakeDriver implements DatabaseDriver {
   }
 
   @Override
+  public void recheck(Runnable whenDone) {
+    whenDone.run();
+  }
+
+  @Override
   public void keepLog(boolean more) {}
 
   @Override

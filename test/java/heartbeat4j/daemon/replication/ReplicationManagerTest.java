@@ -124,7 +124,10 @@ class ReplicationManagerTest {
           bobsCopy = new StoredCopy(2, ballot, bobsCopy.accepted(), bobsCopy.record());
       case ReplicationMessage.Accept(Ballot ballot, ReplicationRecord record) ->
           bobsCopy = new StoredCopy(2, ballot, ballot, Optional.of(record));
-      case ReplicationMessage.Answer _, ReplicationMessage.Report _ -> {
+      case ReplicationMessage.Answer _,
+          ReplicationMessage.Report _,
+          ReplicationMessage.CheckRequest _,
+          ReplicationMessage.CheckAnswer _ -> {
         return;
       }
     }

@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -28,6 +29,22 @@ class ReadinessChecksIT extends ServerPair {
   void createReplica() throws IOException {
     bob.copyAndFollow(alice);
     awaitReady(bob);
+  }
+
+  /** No file changes, so only the request can begin these checks before their interval. */
+  @Test
+  void requestedChecksSeeWhatHasJustHappened() throws IOException {
+    alice.sql(
+        "CREATE FUNCTION absent() RETURNS int AS 'SELECT 1' LANGUAGE sql;"
+            + " UPDATE pg_proc SET prolang = 13, probin = '$libdir/absent'"
+            + " WHERE proname = 'absent'");
+    bob.catchUp(alice);
+    AtomicBoolean done = new AtomicBoolean();
+
+    bob.driver.recheck(() -> done.set(true));
+
+    awaitTrue("the checks have ended", done::get);
+    assertTrue(bob.inspect().readiness().has(UnmetCondition.Kind.DATABASE_UNUSABLE));
   }
 
   @Test

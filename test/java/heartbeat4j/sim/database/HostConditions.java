@@ -47,6 +47,9 @@ final class HostConditions {
   /** An inspection of the stopped server takes this long, because it reads the log. */
   long logReadNanos;
 
+  /** The checks before a planned move take this long. */
+  long checkNanos;
+
   /** Cleared when the server ends. */
   boolean programReplaced;
 

@@ -231,6 +231,8 @@ public final class SimulatedMember {
       case ReplicationAction.Inspect _ -> inspect();
       case ReplicationAction.Run(long id, DriverOperation operation) -> run(id, operation);
       case ReplicationAction.KeepLog(boolean more) -> server.keepLog(more);
+      case ReplicationAction.Recheck(long id) ->
+          schedule(server.host().checkNanos, () -> step(new ReplicationEvent.Rechecked(id)));
       case ReplicationAction.Reply reply -> reply(reply);
       case ReplicationAction.ReportEligibility result -> host.reportEligibility(result);
       case ReplicationAction.Log(Notice notice) ->

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
@@ -82,7 +83,18 @@ public final class ControlClient {
             });
     try {
       var _ = prepared.await(PREPARATION_MAX.toNanos(), TimeUnit.NANOSECONDS);
-      ControlResult answer = result.poll(timeout.toNanos(), TimeUnit.NANOSECONDS);
+      ControlResult answer = null;
+      if (request instanceof ControlRequest.MayMove && timeout.compareTo(TIMEOUT) > 0) {
+        // Most moves are answered at once, and a hung daemon is reported as by other commands.
+        answer = result.poll(1, TimeUnit.SECONDS);
+        if (answer == null
+            && send(socket, new ControlRequest.Ping(), TIMEOUT.minusSeconds(1))
+                instanceof ControlResult.Hung) {
+          requestThread.interrupt();
+          return Objects.requireNonNullElse(result.poll(), new ControlResult.Hung(TIMEOUT));
+        }
+      }
+      answer = answer == null ? result.poll(timeout.toNanos(), TimeUnit.NANOSECONDS) : answer;
       if (answer != null) {
         return answer;
       }

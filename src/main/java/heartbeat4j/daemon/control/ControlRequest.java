@@ -22,6 +22,21 @@ public sealed interface ControlRequest {
     return Durations.divide(timeout(), 5);
   }
 
+  /** A request that may move a database, and then waits for new checks of its replica. */
+  sealed interface MayMove extends ControlRequest {
+    Duration CHECK_TIME = Duration.ofSeconds(25);
+
+    @Override
+    default Duration timeout() {
+      return ControlClient.TIMEOUT.plus(CHECK_TIME);
+    }
+
+    @Override
+    default Duration completionTime() {
+      return CHECK_TIME.plusSeconds(1);
+    }
+  }
+
   /** Everything that {@code ha status} shows, as one line of JSON. */
   record Status() implements ControlRequest {}
 
@@ -32,10 +47,10 @@ public sealed interface ControlRequest {
   record ScriptErrors() implements ControlRequest {}
 
   /** Hand over these groups to the peer. */
-  record Standby(ResourceScope scope) implements ControlRequest {}
+  record Standby(ResourceScope scope) implements MayMove {}
 
   /** Take these groups from the peer. */
-  record Takeover(ResourceScope scope) implements ControlRequest {}
+  record Takeover(ResourceScope scope) implements MayMove {}
 
   /** Read the configuration again. */
   record Reload() implements ControlRequest {
@@ -80,7 +95,7 @@ public sealed interface ControlRequest {
    * @param seconds how long the group stays there; 0 means indefinitely
    * @param reason shown with the decision; may be empty
    */
-  record Move(String group, String node, long seconds, String reason) implements ControlRequest {
+  record Move(String group, String node, long seconds, String reason) implements MayMove {
     /** Ten years. */
     public static final long SECONDS_MAX = 10L * 365 * 86_400;
 
@@ -113,7 +128,7 @@ public sealed interface ControlRequest {
    * @param target a group or node; empty for the cluster, or for this node
    */
   record Administer(String kind, boolean on, long seconds, String user, String target)
-      implements ControlRequest {
+      implements MayMove {
     public static final int USER_MAX = 32;
 
     public Administer {

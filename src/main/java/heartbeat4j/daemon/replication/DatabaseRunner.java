@@ -208,6 +208,8 @@ final class DatabaseRunner {
         driver.run(run, database, this::onChangeFinished);
       }
       case ReplicationAction.KeepLog(boolean more) -> driver.keepLog(more);
+      case ReplicationAction.Recheck(long id) ->
+          driver.recheck(() -> step(new ReplicationEvent.Rechecked(id)));
       case ReplicationAction.Reply reply -> deliver(reply);
       case ReplicationAction.ReportEligibility(boolean good, String reason, boolean expected) -> {
         var result = new CheckFinished(database.resource().checkName(), good, reason, expected);

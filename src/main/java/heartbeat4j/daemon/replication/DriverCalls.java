@@ -84,6 +84,11 @@ final class DriverCalls {
     }
   }
 
+  /** An inspection that is in progress may have read the configuration too early. */
+  void recheck(Runnable whenDone) {
+    inspections.execute(() -> driver.recheck(() -> host.post(whenDone)));
+  }
+
   void keepLog(boolean more) {
     driver.keepLog(more);
   }

@@ -28,6 +28,12 @@ public interface DatabaseDriver extends AutoCloseable {
   /** Does not block. The following inspections apply it in the background. */
   void keepLog(boolean more);
 
+  /**
+   * Does not block. A following inspection begins the background checks, whose thread makes the
+   * call when they have ended. A request replaces one whose checks have not begun.
+   */
+  void recheck(Runnable whenDone);
+
   /** Ends the driver's own processes and sessions; the server keeps running. */
   @Override
   void close();

@@ -129,6 +129,15 @@ final class PostgresqlDriver implements DatabaseDriver {
   }
 
   @Override
+  public void recheck(Runnable whenDone) {
+    // A disk that has only just begun to hang is not reported yet.
+    inspector.recheck(() -> {
+      disk.awaitWrites();
+      whenDone.run();
+    });
+  }
+
+  @Override
   public void keepLog(boolean more) {
     updater.setRaised(more);
   }

@@ -101,6 +101,10 @@ final class ServerInspector {
         restores.findOrigin(cluster, postmaster, state));
   }
 
+  void recheck(Runnable whenDone) {
+    checks.request(whenDone);
+  }
+
   /** The cluster as the last inspection has loaded it. */
   synchronized Optional<PostgresqlCluster> cluster() {
     return cachedCluster;

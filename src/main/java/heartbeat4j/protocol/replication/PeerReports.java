@@ -66,11 +66,7 @@ final class PeerReports {
 
   /** Whether the member could take the group now, by its own report and by the core's rules. */
   boolean isFitToTakeOver(NodeName member) {
-    return isReporting(member)
-        && byMember.get(member).report().eligible().orElse(false)
-        && !isDead(member)
-        && !isInStandby(member)
-        && !isUnhealthy(member);
+    return isEligible(member) && !isInStandby(member) && !isUnhealthy(member);
   }
 
   /** Unlike {@link #isOffline}, this does not wait until the member's last report has expired. */

@@ -43,6 +43,7 @@ public final class Replication {
   private final ReplicationContext context;
   private final EligibilityCheck eligibility;
   private final StatusCalls statusCalls;
+  private final MoveCheck moveCheck;
   private final TimelineStart timelineStart;
   private final ForcedAcceptance forcedAcceptance;
   private final LogRetention retention;
@@ -76,6 +77,7 @@ public final class Replication {
     context = new ReplicationContext(settings, stored, proposer, wallSeconds);
     eligibility = new EligibilityCheck(now, context);
     statusCalls = new StatusCalls(now, context);
+    moveCheck = new MoveCheck(context, eligibility, proposer);
     retention = new LogRetention(context);
     timelineStart = new TimelineStart(context);
     forcedAcceptance = new ForcedAcceptance(context, timelineStart);
@@ -106,6 +108,7 @@ public final class Replication {
       retention.advance(now);
     }
     report.update(now, supervisor, keeper);
+    moveCheck.advance(now);
     progress.update(now, context, report.latest().orElseThrow());
     return context.takeActions();
   }
@@ -129,6 +132,7 @@ public final class Replication {
       case ReplicationEvent.Inspected(DatabaseState state) -> onInspected(state);
       case ReplicationEvent.InspectionFailed(String reason) ->
           context.server().onInspectionFailed(reason);
+      case ReplicationEvent.Rechecked(long id) -> moveCheck.onRechecked(id);
       case ReplicationEvent.OperationFinished(long id, DriverOperation.Outcome outcome) ->
           context.server().onOperationFinished(id, outcome);
       case ReplicationEvent.Requested(long id, ReplicationRequest request) ->
@@ -151,6 +155,7 @@ public final class Replication {
       return;
     }
     context.register().onMessage(now, sender, message);
+    moveCheck.onMessage(sender, message);
     if (message instanceof ReplicationMessage.Report received) {
       if (!context.peers().isReporting(sender)) {
         // A member that has just started needs the floor before it starts a primary.
@@ -165,8 +170,10 @@ public final class Replication {
   private void onRequested(Moment now, long id, ReplicationRequest request) {
     boolean isStatus = request instanceof ReplicationRequest.Status;
     boolean isStop = request instanceof ReplicationRequest.Stop;
-    // A witness may still have to stop the primary that it, or its previous daemon, has started.
-    if (!usesServer() && !isStop) {
+    if (request instanceof ReplicationRequest.CheckReplica) {
+      moveCheck.add(now, id);
+    } else if (!usesServer() && !isStop) {
+      // A witness may still have to stop the primary that it, or its previous daemon, has started.
       reply(id, isStatus ? Result.NOT_RUNNING : Result.FAILED, "this node keeps no replica");
     } else if (isStatus) {
       statusCalls.add(id);
@@ -208,7 +215,8 @@ public final class Replication {
           case ReplicationRequest.Copy _ -> new ReplicaCopy(context);
           case ReplicationRequest.AcceptLoss accepted ->
               new LossAcceptance(context, timelineStart, accepted);
-          case ReplicationRequest.Status _ -> throw new IllegalArgumentException("not a task");
+          case ReplicationRequest.Status _, ReplicationRequest.CheckReplica _ ->
+              throw new IllegalArgumentException("not a task");
         };
     active = Optional.of(new Active(id, request, task));
     cancelled = false;
@@ -216,6 +224,7 @@ public final class Replication {
 
   private void onCancelled(long id) {
     statusCalls.cancel(id);
+    moveCheck.cancel(id);
     delayedStop = delayedStop.filter(it -> it.id() != id);
     forcedAcceptance.cancel(id);
     if (active.filter(it -> it.id() == id).isPresent()) {

@@ -183,10 +183,12 @@ class ReplicationCodecTest {
   }
 
   private ReplicationMessage message() {
-    return switch (random.nextInt(4)) {
+    return switch (random.nextInt(6)) {
       case 0 -> new ReplicationMessage.Prepare(ballot());
       case 1 -> new ReplicationMessage.Accept(ballot(), record());
       case 2 -> new ReplicationMessage.Answer(copy());
+      case 3 -> new ReplicationMessage.CheckRequest(random.nextLong());
+      case 4 -> new ReplicationMessage.CheckAnswer(random.nextLong(), random.nextBoolean());
       default -> report(text());
     };
   }

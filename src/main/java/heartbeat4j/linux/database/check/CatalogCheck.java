@@ -44,6 +44,9 @@ final class CatalogCheck {
   /** The scan ends after so many, because each is sent to the other members. */
   private static final int FAULTS_MAX = 16;
 
+  /** A planned move does not wait for a scan that has last taken longer. */
+  private static final Duration QUICK_SCAN_MAX = Duration.ofSeconds(5);
+
   private static final Duration TIMEOUT = Duration.ofMinutes(10);
   private static final String OPENING = "opening";
   private static final String MISSING = "missing";
@@ -101,6 +104,10 @@ final class CatalogCheck {
   /** Makes the next evaluation scan the databases. */
   void invalidate() {
     last = Optional.empty();
+  }
+
+  void invalidateIfQuick() {
+    last = last.filter(it -> it.nanos > QUICK_SCAN_MAX.toNanos());
   }
 
   /**

@@ -43,6 +43,9 @@ public final class ReadinessChecks {
   private Optional<Thread> worker = Optional.empty();
   private volatile Optional<Result> latest = Optional.empty();
 
+  /** Set before a planned move, and cleared when its checks begin. */
+  private volatile Optional<Runnable> request = Optional.empty();
+
   /**
    * Everything whose change makes the background checks run again.
    *
@@ -58,6 +61,11 @@ public final class ReadinessChecks {
       List<PathStamp> files) {}
 
   private record Result(Inputs inputs, long endedAt, ServerReadiness readiness) {}
+
+  /** Must not be called during {@link #evaluate}. */
+  public void request(Runnable whenDone) {
+    request = Optional.of(whenDone);
+  }
 
   /** The session is that of the inspection, and may be used for further queries. */
   public ServerReadiness evaluate(
@@ -100,9 +108,18 @@ public final class ReadinessChecks {
       seenSince = now;
     }
     boolean checking = worker.isPresent() && !Threads.hasEnded(worker.get());
-    if (!checking && isDue(inputs, now)) {
+    if (!checking && (request.isPresent() || isDue(inputs, now))) {
+      Optional<Runnable> whenDone = request;
+      whenDone.ifPresent(_ -> catalogs.invalidateIfQuick());
       // During a shortage of threads, the next inspection tries again.
-      worker = Threads.tryStart("database checks", () -> run(inputs, cluster, position, members));
+      worker =
+          Threads.tryStart(
+              "database checks",
+              () -> {
+                run(inputs, cluster, position, members);
+                whenDone.ifPresent(Runnable::run);
+              });
+      request = request.filter(_ -> worker.isEmpty());
     }
   }
 

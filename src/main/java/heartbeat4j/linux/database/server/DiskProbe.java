@@ -19,6 +19,8 @@ public final class DiskProbe {
   public static final Duration HANG_TIME = DatabaseState.DISK_HANG_TIME;
   private static final Duration INTERVAL = Duration.ofSeconds(4);
 
+  private static final List<String> DIRECTORIES = List.of("global", "pg_wal/archive_status");
+
   private final Path statistics;
   private volatile Optional<PostgresqlCluster> cluster = Optional.empty();
   private volatile Object serverProgress = "";
@@ -59,7 +61,7 @@ public final class DiskProbe {
   private void write(PostgresqlCluster current) {
     device = 0;
     try {
-      for (String name : List.of("global", "pg_wal/archive_status")) {
+      for (String name : DIRECTORIES) {
         Path path = current.dataDirectory().resolve(name);
         directory = Optional.of(path);
         long previous = device;
@@ -73,6 +75,18 @@ public final class DiskProbe {
       // A disk that fails a write does not hang, and the server exits at its own next write.
     } finally {
       directory = Optional.empty();
+    }
+  }
+
+  /** Makes the same writes on the caller's thread, which thus hangs as long as a disk does. */
+  public void awaitWrites() {
+    try {
+      for (String name : DIRECTORIES) {
+        PostgresqlCluster current = cluster.orElseThrow(IOException::new);
+        current.files().touch(current.dataDirectory().resolve(name));
+      }
+    } catch (IOException _) {
+      // The other checks report data that is missing or cannot be written.
     }
   }
 

@@ -24,6 +24,12 @@ public sealed interface ReplicationAction {
    */
   record KeepLog(boolean more) implements ReplicationAction {}
 
+  /**
+   * Makes a later inspection begin the background checks again. It delays no operation, and only
+   * the newest one is sure to end with {@link ReplicationEvent.Rechecked}, unless a check hangs.
+   */
+  record Recheck(long id) implements ReplicationAction {}
+
   /** Ends a request; the text is a clause for the operator, and may be empty. */
   record Reply(long id, ReplicationRequest.Result result, String text)
       implements ReplicationAction {}

@@ -52,6 +52,9 @@ public sealed interface ReplicationEvent {
   /** Ends a {@link ReplicationAction.Inspect} whose own means have failed. */
   record InspectionFailed(String reason) implements ReplicationEvent {}
 
+  /** Ends a {@link ReplicationAction.Recheck}; the next inspection has the results. */
+  record Rechecked(long id) implements ReplicationEvent {}
+
   /** Ends a {@link ReplicationAction.Run}. */
   record OperationFinished(long id, DriverOperation.Outcome outcome) implements ReplicationEvent {}
 

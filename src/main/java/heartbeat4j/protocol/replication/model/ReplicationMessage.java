@@ -19,6 +19,12 @@ public sealed interface ReplicationMessage {
    */
   record Answer(StoredCopy copy) implements ReplicationMessage {}
 
+  /** Asks the synchronous replica for checks that begin after it has first seen this number. */
+  record CheckRequest(long question) implements ReplicationMessage {}
+
+  /** Answers each request; {@code passed} is false while the checks run, and if they fail. */
+  record CheckAnswer(long question, boolean passed) implements ReplicationMessage {}
+
   /**
    * A member's state, sent every second and after a change. No commit depends on it for its safety.
    *

@@ -35,6 +35,12 @@ public sealed interface ReplicationRequest {
   /** Asks whether a primary runs here. While it hangs, the answer waits for the stall time. */
   record Status() implements ReplicationRequest {}
 
+  /**
+   * Succeeds once a planned move can be decided from new checks of the synchronous replica,
+   * whatever they have found. It fails if they take too long.
+   */
+  record CheckReplica() implements ReplicationRequest {}
+
   /** Replaces this node's data by a copy of the primary's. */
   record Copy() implements ReplicationRequest {}
 

@@ -124,6 +124,7 @@ public final class Register {
         noteBallot(report.accepted());
         copies.record(now, sender, report.copyId(), report.accepted());
       }
+      case ReplicationMessage.CheckRequest _, ReplicationMessage.CheckAnswer _ -> {}
     }
   }
 

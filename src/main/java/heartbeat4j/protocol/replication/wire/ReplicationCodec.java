@@ -70,6 +70,15 @@ public final class ReplicationCodec {
         fields.add("kind", "answer");
         addCopy(fields, answer.copy());
       }
+      case ReplicationMessage.CheckRequest(long question) -> {
+        fields.add("kind", "check");
+        fields.add("question", Words.of(question));
+      }
+      case ReplicationMessage.CheckAnswer(long question, boolean passed) -> {
+        fields.add("kind", "checked");
+        fields.add("question", Words.of(question));
+        fields.add("passed", flag(passed));
+      }
       case ReplicationMessage.Report report -> {
         fields.add("kind", "report");
         addReport(fields, report);
@@ -88,6 +97,10 @@ public final class ReplicationCodec {
             case "accept" ->
                 new ReplicationMessage.Accept(fields.words("ballot").ballot(), readRecord(fields));
             case "answer" -> new ReplicationMessage.Answer(readCopy(fields));
+            case "check" -> new ReplicationMessage.CheckRequest(fields.words("question").number());
+            case "checked" ->
+                new ReplicationMessage.CheckAnswer(
+                    fields.words("question").number(), fields.words("passed").number() != 0);
             case "report" -> readReport(fields);
             default -> throw new MalformedException();
           };
