@@ -203,13 +203,15 @@ final class CatalogCheck {
   private static String scriptFor(List<String> databases) {
     StringBuilder script = new StringBuilder("\\set ECHO errors\n" + DIRECTORIES);
     for (int i = 0; i < databases.size(); i++) {
-      // A URI can name any database without quoting.
-      String uri = "postgresql:///" + databases.get(i).replaceAll("..", "%$0");
-      script.append(
-          "\\echo '%s\\t%d'\n\\connect -reuse-previous=on %s\n".formatted(OPENING, i, uri));
+      script.append("\\echo '%s\\t%d'\n".formatted(OPENING, i)).append(connectTo(databases.get(i)));
       script.append(SCRIPT);
     }
     return script.toString();
+  }
+
+  /** The name is in hexadecimal, because a URI can name any database without quoting. */
+  static String connectTo(String database) {
+    return "\\connect -reuse-previous=on postgresql:///" + database.replaceAll("..", "%$0") + "\n";
   }
 
   private static String nameOf(String database) {

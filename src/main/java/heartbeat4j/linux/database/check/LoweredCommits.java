@@ -11,6 +11,8 @@ import java.util.stream.Collectors;
 final class LoweredCommits {
   static final String ROW = "lowered";
 
+  static final String WAITING_VALUES = "('on', 'true', 'yes', '1', 'remote_apply')";
+
   /** Further statements are left for the next warning, so that the command fits into a report. */
   private static final int STATEMENTS_LENGTH_MAX = 160;
 
@@ -38,8 +40,9 @@ final class LoweredCommits {
           AND NOT pg_is_in_recovery())
       SELECT 'lowered', translate(value || ' for ' || scope, E'\\t\\n\\r', '   '),
         CASE WHEN target !~ '[[:cntrl:]]' THEN 'ALTER ' || target || ' RESET synchronous_commit' END
-      FROM stored WHERE lower(value) NOT IN ('on', 'true', 'yes', '1', 'remote_apply') ORDER BY 2;
-      """;
+      FROM stored WHERE lower(value) NOT IN WAITING ORDER BY 2;
+      """
+          .replace("WAITING", WAITING_VALUES);
 
   private LoweredCommits() {}
 

@@ -35,6 +35,7 @@ public final class ReadinessChecks {
 
   private final CatalogCheck catalogs = new CatalogCheck();
   private final ReplayCheck replay = new ReplayCheck();
+  private final Subscriptions subscriptions = new Subscriptions();
 
   /** What the last inspection has seen, and since when. */
   private Optional<Inputs> seen = Optional.empty();
@@ -92,6 +93,11 @@ public final class ReadinessChecks {
 
     List<UnmetCondition> unmet = new ArrayList<>(host.findUnmet(postmaster, state.data()));
     replay.evaluate(state, session, members.self()).ifPresent(unmet::add);
+    if (postmaster.isPresent() && state.primary().isPresent()) {
+      subscriptions
+          .evaluate(cluster, postmaster.get(), state.primary().get(), session)
+          .ifPresent(unmet::add);
+    }
     // The results for a server that has ended say nothing about its successor.
     Optional<Result> result = latest.filter(it -> it.inputs.server.equals(inputs.server));
     if (result.isEmpty() && answers) {
