@@ -90,6 +90,13 @@ class PostgresqlFormatsTest {
   }
 
   @Test
+  void escapesAreReadAsTheServerReadsThem() throws IOException {
+    assertEquals(
+        Optional.of("a\tb\n'' \\ $ s \u00e4"),
+        config("x = 'a\\tb\\n\\''' \\\\ $ \\s \\303\\244'\n").value("x"));
+  }
+
+  @Test
   void quotedValueSurvivesWritingAndReading() throws IOException {
     String value = "a 'b' \\c # d $1";
 

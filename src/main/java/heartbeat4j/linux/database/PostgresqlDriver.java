@@ -21,6 +21,7 @@ import heartbeat4j.linux.database.server.ServerControl;
 import heartbeat4j.linux.database.server.ServerMonitor;
 import heartbeat4j.linux.database.server.SettingsUpdater;
 import heartbeat4j.linux.database.settings.ManagedSettings;
+import heartbeat4j.linux.database.settings.RecoveryCommands;
 import heartbeat4j.linux.database.settings.ReplicaTimeline;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.replication.model.DatabaseState;
@@ -114,6 +115,8 @@ final class PostgresqlDriver implements DatabaseDriver {
       if (state.data().isUsable() && operations.isIdle()) {
         boolean running = state.isRunning() && !state.logEnd().equals(LogPosition.NONE);
         updater.startIfDue(inspected.get(), running);
+      } else if (operations.isIdle()) {
+        new RecoveryCommands(inspected.get()).remove();
       }
     }
     inspectionAbandoned = false;

@@ -139,7 +139,7 @@ public record HostChecks(PostgresqlCluster cluster, NodeName self) {
       if (own.file().endsWith(ManagedSettings.LIMITS)) {
         String instead = theirs.map(it -> it.value() + " in " + it.file()).orElse("the default");
         limits.add("%s is %s instead of %s".formatted(own.name(), own.value(), instead));
-      } else if (!theirs.equals(config.find(own.name()))) {
+      } else if (!theirs.equals(config.find(own.name())) && !own.name().endsWith("_command")) {
         theirs.ifPresent(it -> others.add(it.name() + " in " + it.file()));
       }
     }

@@ -97,6 +97,17 @@ public final class ClusterProcesses {
       }
     }
 
+    /** Of a process with one thread. It is much cheaper than a search of all processes. */
+    public List<Entry> children() throws IOException {
+      List<Entry> children = new ArrayList<>();
+      for (String child : read(pid, "task/" + pid + "/children").split(" ", -1)) {
+        if (!child.isEmpty()) {
+          of(Long.parseLong(child)).ifPresent(children::add);
+        }
+      }
+      return children;
+    }
+
     /** 0 if the process has ended. */
     private long statField(int index) throws IOException {
       String stat = read(pid, "stat");

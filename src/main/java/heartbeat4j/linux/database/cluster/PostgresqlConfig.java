@@ -28,6 +28,9 @@ public record PostgresqlConfig(
   /** The file in the data directory that ALTER SYSTEM writes; it is read last. */
   public static final String AUTO_FILE = "postgresql.auto.conf";
 
+  /** The file in the data directory through which a replica runs the operator's commands. */
+  public static final String WRAPPER_SCRIPT = "heartbeat.commands";
+
   /**
    * A restore from a backup leaves these behind, and a primary ignores them. A replica would still
    * confirm the commits after such a target, and discard them when it is promoted.
@@ -51,7 +54,10 @@ public record PostgresqlConfig(
 
   private static final Pattern LINE =
       Pattern.compile(
-          "\\s*+([A-Za-z_][\\w.$]*+)\\s*+=?\\s*+(?:'((?:[^'\\\\]++|\\\\.|'')*+)'|([^\\s#']++))");
+          "\\s*+([A-Za-z_][\\w.$]*+)\\s*+=?\\s*+(?:'((?:[^'\\\\]++|\\\\.|'')*+)'|([^\\s#']++))",
+          Pattern.DOTALL);
+
+  private static final Pattern ESCAPE = Pattern.compile("''|\\\\([0-3]?[0-7]{1,2}|.)");
 
   /**
    * ALTER SYSTEM drops comments, but keeps the spelling of each value. The driver therefore marks
@@ -60,7 +66,9 @@ public record PostgresqlConfig(
   private static final Pattern MARKED =
       Pattern.compile(
           "(wal_log_hints|hot_standby)=oN|wal_level=rEPLICA|wal_keep_size=\\+\\d+MB"
-              + "|(listen_addresses|wal_(sender|receiver)_timeout|max_\\w+)=[\\w*]+ ");
+              + "|(listen_addresses|wal_(sender|receiver)_timeout|max_\\w+)=[\\w*]+ "
+              + ("|\\w+_command=.*/" + WRAPPER_SCRIPT + " "),
+          Pattern.DOTALL);
 
   /** One line of a file; the name is in lower case, and the value has no quotation marks. */
   public record Assignment(String name, String value, Path file) {
@@ -129,7 +137,7 @@ public record PostgresqlConfig(
 
     void parse(Path file, String text, int depth) {
       bytes += text.length();
-      Iterator<String> lines = new String(text.getBytes(ISO_8859_1), UTF_8).lines().iterator();
+      Iterator<String> lines = text.lines().iterator();
       while (lines.hasNext() && hasRoomFor(file)) {
         parseLine(lines.next(), file).ifPresent(it -> add(it, depth));
       }
@@ -190,18 +198,30 @@ public record PostgresqlConfig(
     }
   }
 
+  /** Each character of the line stands for one byte, as in {@link #formatLine}. */
   public static Optional<Assignment> parseLine(String line, Path file) {
     Matcher matcher = LINE.matcher(line);
     if (!matcher.lookingAt()) {
       return Optional.empty();
     }
     String quoted = matcher.group(2);
-    String value = quoted == null ? matcher.group(3) : quoted.replaceAll("\\\\(.)|'(')", "$1$2");
+    String bytes =
+        quoted == null
+            ? matcher.group(3)
+            : ESCAPE
+                .matcher(quoted)
+                .replaceAll(it -> Matcher.quoteReplacement(unescape(it.group())));
+    String value = new String(bytes.getBytes(ISO_8859_1), UTF_8);
     return Optional.of(new Assignment(matcher.group(1).toLowerCase(Locale.ROOT), value, file));
   }
 
+  private static String unescape(String escape) {
+    return escape.matches("\\\\[bfnrt0-7]+") ? escape.translateEscapes() : escape.substring(1);
+  }
+
   public static String formatLine(String name, String value) {
-    return name + " = '" + value.replace("\\", "\\\\").replace("'", "''") + "'\n";
+    String bytes = new String(value.getBytes(UTF_8), ISO_8859_1);
+    return name + " = '" + bytes.replace("\\", "\\\\").replace("'", "''") + "'\n";
   }
 
   /** The assignment that takes effect. */

@@ -76,7 +76,7 @@ public record HostFiles(PostgresqlCluster cluster, Set<String> names) {
     paths.removeIf(it -> !Files.isSymbolicLink(it));
     Stream.of("server.crt", "server.key", "log").map(data::resolve).forEach(paths::add);
     cluster.config().stamps().forEach(it -> paths.add(it.path()));
-    cluster.config().assignments().stream()
+    cluster.config().operators().assignments().stream()
         .filter(it -> it.name().matches(SETTINGS))
         .flatMap(
             it -> Stream.of(it.value().split(it.name().endsWith("command") ? "[ '\"<]" : "^FILE:")))

@@ -26,8 +26,9 @@ public record NewTimeline(PostgresqlCluster cluster) {
       [ $timeline -gt $last ] || exec touch %p
       """;
 
-  /** For the archive to answer; the recovery fails afterwards. */
-  private static final int ARCHIVE_SECONDS_MAX = 120;
+  /** An archive that has not answered by then counts as having no later timeline. */
+  private static final String ASK_ARCHIVE =
+      "timeout -s KILL 5 sh -c %s; code=$?; [ $code != 137 ] || exit 1; exit $code";
 
   public void begin(long lastTimeline) throws IOException {
     ServerControl.requireUsable(cluster);
@@ -58,10 +59,14 @@ public record NewTimeline(PostgresqlCluster cluster) {
 
   private String restoreCommand(long own, long last) {
     String archive =
-        cluster.config().value("restore_command").filter(it -> !it.isBlank()).orElse("false");
+        cluster
+            .config()
+            .operators()
+            .value("restore_command")
+            .filter(it -> !it.isBlank())
+            .orElse("false");
     return "own=%d last=%d\n".formatted(own, last)
         + FIND_TIMELINES
-        + "exec timeout -s KILL %d sh -c %s"
-            .formatted(ARCHIVE_SECONDS_MAX, ShellWords.quote(archive));
+        + ASK_ARCHIVE.formatted(ShellWords.quote(archive));
   }
 }

@@ -1,15 +1,21 @@
 package heartbeat4j.linux.database.server;
 
+import heartbeat4j.linux.Libc;
+import heartbeat4j.linux.database.cluster.ClusterProcesses;
 import heartbeat4j.linux.database.cluster.DiskLayout;
 import heartbeat4j.linux.database.cluster.PathStamp;
 import heartbeat4j.linux.database.cluster.PostgresqlCluster;
+import heartbeat4j.linux.database.cluster.Postmaster;
 import heartbeat4j.linux.database.settings.AccessFile;
 import heartbeat4j.linux.database.settings.DerivedFiles;
 import heartbeat4j.linux.database.settings.KeepSize;
+import heartbeat4j.linux.database.settings.RecoveryCommands;
 import heartbeat4j.linux.threads.Threads;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Keeps the {@link DerivedFiles} and the {@link KeepSize} up to date, in the background. */
@@ -33,6 +39,8 @@ public final class SettingsUpdater {
 
   private volatile List<Object> derivedFrom = List.of();
   private volatile List<PathStamp> ruleFiles = List.of();
+
+  private final Map<ClusterProcesses.Entry, Long> unwrappedSince = new HashMap<>();
 
   public SettingsUpdater(ServerControl control) {
     this.control = control;
@@ -70,6 +78,7 @@ public final class SettingsUpdater {
         ruleFiles = rules;
       }
       derivedFrom = inputs;
+      endUnwrappedCommands(cluster);
     } catch (IOException _) {
       // The next run tries again, and the checks report settings that cannot be written.
     }
@@ -83,6 +92,23 @@ public final class SettingsUpdater {
     } finally {
       applied = size > 0 ? size : applied;
       endedAt = System.nanoTime();
+    }
+  }
+
+  /** A replica exits when its restore_command is killed, and the rules start it again. */
+  private void endUnwrappedCommands(PostgresqlCluster cluster) throws IOException {
+    Optional<Postmaster> server = control.findLastSeen();
+    List<ClusterProcesses.Entry> commands =
+        server.isPresent() ? new RecoveryCommands(cluster).findUnwrapped(server.get()) : List.of();
+    unwrappedSince.keySet().retainAll(commands);
+    for (ClusterProcesses.Entry command : commands) {
+      long since = unwrappedSince.computeIfAbsent(command, _ -> System.nanoTime());
+      if (System.nanoTime() - since >= INTERVAL.toNanos()) {
+        List<ProcessHandle> helpers =
+            ProcessHandle.of(command.pid()).stream().flatMap(ProcessHandle::descendants).toList();
+        command.signal(Libc.SIGKILL);
+        helpers.forEach(ProcessHandle::destroyForcibly);
+      }
     }
   }
 

@@ -43,6 +43,7 @@ public record DerivedFiles(PostgresqlCluster cluster) {
     boolean changed = settings.update(ManagedSettings.LIMITS, limits, "");
     changed |= settings.update(ManagedSettings.GENERAL, defaults, comment);
     changed |= new KeepSize(cluster).refresh();
+    changed |= new RecoveryCommands(cluster).update();
     changed |= settings.outrankOperator();
     Path rulesFile = cluster.rulesFile().toRealPath();
     String rules = cluster.read(rulesFile).orElse("");

@@ -199,8 +199,8 @@ public final class ManagedSettings {
   }
 
   /**
-   * Repeats each default, limit and kept size that the operator's line outranks at the end of the
-   * file of ALTER SYSTEM, which is read last. Returns whether that file has changed.
+   * Repeats each default, limit, kept size and command that the operator's line outranks at the end
+   * of the file of ALTER SYSTEM, which is read last. Returns whether that file has changed.
    */
   boolean outrankOperator() throws IOException {
     PostgresqlConfig config = cluster.readConfig();
@@ -208,7 +208,9 @@ public final class ManagedSettings {
     Path auto = Path.of(config.value("data_directory").orElse(""), PostgresqlConfig.AUTO_FILE);
     List<PostgresqlConfig.Assignment> wanted =
         config.assignments().stream()
-            .filter(it -> Stream.of(GENERAL, LIMITS, KeepSize.FILE).anyMatch(it.file()::endsWith))
+            .filter(it ->
+                Stream.of(GENERAL, LIMITS, KeepSize.FILE, RecoveryCommands.FILE)
+                    .anyMatch(it.file()::endsWith))
             .filter(it -> !unmarked.find(it.name()).orElseThrow().isInOwnFile())
             .map(it -> it.markedIn(auto))
             .toList();

@@ -64,7 +64,7 @@ public record ReplicaTimeline(PostgresqlCluster cluster) {
   }
 
   private boolean readsArchive() {
-    return !cluster.config().value("restore_command").orElse("").isEmpty();
+    return !cluster.config().operators().value("restore_command").orElse("").isEmpty();
   }
 
   private Path historyFile(long timeline) {
