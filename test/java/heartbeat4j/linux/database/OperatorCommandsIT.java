@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import heartbeat4j.linux.database.data.ArchiveBacklog;
 import heartbeat4j.protocol.replication.model.DatabaseState.Activity;
 import heartbeat4j.protocol.replication.model.DriverOperation;
 import heartbeat4j.protocol.replication.model.UnmetCondition.Kind;
@@ -129,6 +130,36 @@ class OperatorCommandsIT extends ServerPair {
 
     assertEquals("t", bob.sql("SELECT pg_is_in_recovery()"));
     awaitTrue("it is ended", () -> bob.log().contains("SSL configuration was not reloaded"));
+  }
+
+  @Test
+  void commandsGetTheEnvironmentOfTheServer() throws IOException {
+    Path tool = archive.resolve("store");
+    Files.writeString(tool, "#!/bin/sh\nexec /bin/cp \"$@\"\n");
+    shell("chmod 755 " + tool);
+    Files.writeString(
+        alice.instance.configDirectory().resolve("environment"),
+        "PATH = '%1$s'\nArchive = '%1$s' # comment\n".formatted(archive));
+    Files.writeString(archive.resolve("00000002.history"), "1\t0/100100\tno recovery target\n");
+    alice.configure("archive_mode = on\narchive_command = 'exit 1'\n");
+    alice.done(new DriverOperation.Stop());
+    alice.done(new DriverOperation.Start());
+    alice.await(Activity.READY);
+    alice.sql("INSERT INTO rows VALUES (1)");
+    String segment = alice.sql("SELECT pg_walfile_name(pg_switch_wal())");
+    alice.crash();
+    alice.configure(
+        """
+        archive_mode = on
+        archive_command = 'store %p "${Archive:?}/%f"'
+        restore_command = 'store "${Archive:?}/%f" %p'
+        """);
+
+    new ArchiveBacklog(alice.cluster()).save();
+    alice.done(new DriverOperation.BeginTimeline(1));
+
+    assertEquals(3, alice.inspect().logEnd().timeline());
+    awaitTrue("the backlog is archived", () -> Files.exists(archive.resolve(segment)));
   }
 
   @Test

@@ -47,6 +47,20 @@ public record PostgresqlCluster(
   /** It ends a rewind or copy whose source hangs; their duration has no limit otherwise. */
   private static final Duration IDLE_MAX = Duration.ofMinutes(10);
 
+  /**
+   * Runs a command with the environment that pg_ctlcluster gives the server, but with English
+   * messages. The owner reads the file, because its variables may be secret or harmful to root.
+   */
+  private static final String SERVER_ENVIRONMENT =
+      """
+      my ($version, $name, $data, $language) = splice @ARGV, 0, 4;
+      %ENV = (read_cluster_conf_file($version, $name, 'environment'), PGDATA => $data);
+      $ENV{LANG} = delete $ENV{LC_ALL} || $ENV{LANG} || $language || 'C';
+      $ENV{LC_MESSAGES} = 'C';
+      $ENV{PATH} .= ':/usr/bin:/bin' if exists $ENV{PATH};
+      exec { $ARGV[0] } @ARGV or die "$ARGV[0]: $!\\n";
+      """;
+
   private static final int NOBODY = 65534;
   private static final Duration SHOW_TIMEOUT = Duration.ofSeconds(20);
 
@@ -247,7 +261,18 @@ public record PostgresqlCluster(
     List<String> command = new ArrayList<>();
     command.add(instance.programDirectory().resolve(name).toString());
     command.addAll(List.of(arguments));
-    return asOwner(command);
+    return name.equals("postgres") ? asServer(command) : asOwner(command);
+  }
+
+  /** For everything that runs the server's program or a command of the operator's. */
+  public HelperProcess asServer(List<String> command) {
+    List<String> words = new ArrayList<>();
+    words.add("PG_CLUSTER_CONF_ROOT=" + instance.configRoot());
+    words.addAll(List.of("perl", "-MPgCommon", "-e", SERVER_ENVIRONMENT, "--"));
+    words.addAll(List.of("" + instance.version(), instance.name(), dataDirectory.toString()));
+    words.add(config.value("lc_messages").orElse(""));
+    words.addAll(command);
+    return asOwner(words);
   }
 
   /**

@@ -159,7 +159,7 @@ public record ArchiveBacklog(PostgresqlCluster cluster) {
             .replaceAll(it -> Matcher.quoteReplacement(values.get(it.group())));
     String script =
         """
-        cd "$1"; export HOME=$(getent passwd "$(id -u)" | cut -d: -f6) PATH=/usr/local/bin:$PATH
+        cd "$1"
         [ ! -w "$2" ] || exec >>"$2" 2>&1
         umask 077; exec timeout -k 5 "$3" sh -c "$4"
         """;
@@ -173,7 +173,7 @@ public record ArchiveBacklog(PostgresqlCluster cluster) {
             cluster.instance().logFile().toString(),
             Long.toString(limit.toSeconds()),
             command);
-    return cluster.asOwner(words).withoutOutput().run(limit.plus(limit)).exitCode();
+    return cluster.asServer(words).withoutOutput().run(limit.plus(limit)).exitCode();
   }
 
   public Optional<UnmetCondition> findOverdue(NodeName self) throws IOException {

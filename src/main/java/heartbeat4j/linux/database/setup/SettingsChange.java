@@ -119,7 +119,7 @@ public final class SettingsChange {
         List.of("sh", "-c", TRIAL_START, "sh", program, data, instance.configFile().toString());
     HelperProcess.Result trial =
         cluster.data().isUsable()
-            ? cluster.asOwner(command).run(TRIAL_MAX)
+            ? cluster.asServer(command).run(TRIAL_MAX)
             : cluster.showSetting("port");
     if (!trial.succeeded()) {
       String error = withLine(cluster, ProgramErrors.describeSettingError(trial));
