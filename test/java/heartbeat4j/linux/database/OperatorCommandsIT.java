@@ -6,12 +6,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import heartbeat4j.linux.database.data.ArchiveBacklog;
+import heartbeat4j.linux.database.setup.SettingsChange;
 import heartbeat4j.protocol.replication.model.DatabaseState.Activity;
 import heartbeat4j.protocol.replication.model.DriverOperation;
+import heartbeat4j.protocol.replication.model.Requirement;
 import heartbeat4j.protocol.replication.model.UnmetCondition.Kind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -160,6 +163,19 @@ class OperatorCommandsIT extends ServerPair {
 
     assertEquals(3, alice.inspect().logEnd().timeline());
     awaitTrue("the backlog is archived", () -> Files.exists(archive.resolve(segment)));
+  }
+
+  @Test
+  void promotionWithAnArchiveLeavesNoRestartPending() throws IOException {
+    bob.configure("restore_command = 'cp %s/%%f %%p'\n".formatted(archive));
+    bob.copyAndFollow(alice);
+    bob.promote();
+    bob.done(new DriverOperation.Require(Requirement.NOBODY));
+    String pending = "SELECT name FROM pg_settings WHERE pending_restart";
+    awaitTrue("the server has reloaded", () -> !bob.sql(pending).isEmpty());
+
+    assertEquals(
+        Optional.empty(), new SettingsChange(bob.instance, bob.members).findPendingRestart());
   }
 
   @Test

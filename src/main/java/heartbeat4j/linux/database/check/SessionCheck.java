@@ -57,7 +57,8 @@ public record SessionCheck(
   /**
    * Each row begins with its kind, or with the name of a {@link ServerReadiness.Aspect}. Reading
    * pg_file_settings sets pending_restart without a reload. That flag stays when its line is
-   * removed. Data with checksums needs no restart for the managed wal_log_hints.
+   * removed. Data with checksums needs no restart for the managed wal_log_hints, and the daemon
+   * itself restarts a replica for its timeline.
    */
   private static final String QUERY =
       SETTINGS_QUERY
@@ -99,7 +100,8 @@ public record SessionCheck(
           SELECT 'COLLATIONS', oid, pg_database_collation_actual_version(oid) FROM pg_database
           WHERE datcollversion <> pg_database_collation_actual_version(oid) ORDER BY oid;
           SELECT 'pending', string_agg(name, ', ') FROM pg_settings WHERE pending_restart
-            AND (source = 'configuration file'
+            AND name <> 'recovery_target_timeline'
+            AND (source = 'configuration file' AND setting IS DISTINCT FROM boot_val
               OR lower(name) IN (SELECT lower(name) FROM pg_file_settings))
             AND name NOT IN (SELECT name FROM pg_file_settings WHERE name = 'wal_log_hints'
               AND sourcefile ~ '/zz-heartbeat[^/]*$' AND current_setting('data_checksums') = 'on')
