@@ -19,6 +19,15 @@ import org.junit.jupiter.api.Test;
 /** The log that a real server keeps, and the operator's own setting. */
 class KeepSizeIT extends ServerPair {
   @Test
+  void copyNeedsNoReplicationSlot() throws IOException {
+    alice.sql(
+        "SELECT pg_create_physical_replication_slot('backup' || i)"
+            + " FROM generate_series(1, current_setting('max_replication_slots')::int) i");
+
+    bob.copyAndFollow(alice);
+  }
+
+  @Test
   void operatorsValueIsTheMinimumWhereverItIsSet() throws IOException {
     Path general = alice.instance.configDirectory().resolve("conf.d/" + ManagedSettings.GENERAL);
     Path auto = alice.data.resolve(PostgresqlConfig.AUTO_FILE);

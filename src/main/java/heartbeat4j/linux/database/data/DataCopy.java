@@ -174,6 +174,7 @@ public final class DataCopy {
                 "--no-password",
                 "--checkpoint=fast",
                 "--wal-method=stream",
+                "--no-slot",
                 "--no-manifest",
                 "--no-clean",
                 "--pgdata=" + staging,
