@@ -58,6 +58,25 @@ class KeepSizeIT extends ServerPair {
   }
 
   @Test
+  void changeOfTheSizeUndoesNoAlterSystem() throws IOException {
+    Path auto = alice.data.resolve(PostgresqlConfig.AUTO_FILE);
+    Files.writeString(auto, "wal_keep_size = 2", StandardOpenOption.APPEND);
+    Object file = Files.getAttribute(auto, "unix:ino");
+    new KeepSize(alice.cluster()).store(7);
+    assertEquals(file, Files.getAttribute(auto, "unix:ino"));
+    assertEquals("7", alice.cluster().showSetting("wal_keep_size").text().strip());
+    alice.sql("ALTER SYSTEM SET work_mem = '5MB'");
+
+    new KeepSize(alice.cluster()).store(8);
+    long size = Files.size(auto);
+    new KeepSize(alice.cluster()).store(9);
+
+    assertEquals(size, Files.size(auto));
+    assertEquals("9", alice.cluster().showSetting("wal_keep_size").text().strip());
+    assertEquals("5120", alice.cluster().showSetting("work_mem").text().strip());
+  }
+
+  @Test
   void boundFollowsASmallDiskAndTheSpaceIsFreed() throws IOException {
     Path volume = Files.createDirectory(directory.resolve("volume"));
     shell("mount -t tmpfs -o size=100M,mode=755 tmpfs " + volume);

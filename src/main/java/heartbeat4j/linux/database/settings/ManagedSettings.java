@@ -1,19 +1,27 @@
 package heartbeat4j.linux.database.settings;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.stream.Collectors.joining;
 
 import heartbeat4j.linux.DurableFile;
+import heartbeat4j.linux.database.cluster.ClusterProcesses;
 import heartbeat4j.linux.database.cluster.ConnectionStrings;
 import heartbeat4j.linux.database.cluster.ControlData;
 import heartbeat4j.linux.database.cluster.PathStamp;
 import heartbeat4j.linux.database.cluster.PostgresqlCluster;
 import heartbeat4j.linux.database.cluster.PostgresqlConfig;
+import heartbeat4j.linux.database.cluster.Postmaster;
 import heartbeat4j.linux.database.cluster.ReplicaNames;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.replication.model.Requirement;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +41,8 @@ public final class ManagedSettings {
   public static final String HEADER = "# Managed by heartbeat; changes are overwritten.\n";
 
   private static final String STANDBY_NAMES = "synchronous_standby_names";
+
+  private static final Duration LOCK_WAIT_MAX = Duration.ofSeconds(2);
 
   /** A setting of which a replica needs at least its primary's value. */
   record Limit(String name, String controlLabel, long defaultValue) {}
@@ -273,8 +283,57 @@ public final class ManagedSettings {
       Path file, Predicate<PostgresqlConfig.Assignment> removed, String text) throws IOException {
     String former = cluster.read(file).orElse("");
     Predicate<String> kept = it -> PostgresqlConfig.parseLine(it, file).filter(removed).isEmpty();
+    if (text.isEmpty() && former.lines().allMatch(kept)) {
+      return false;
+    }
+    if (Postmaster.find(cluster).isPresent()) {
+      // Closing any descriptor of a file ends its lock, so that is on a file which nobody reads.
+      synchronized (ManagedSettings.class) {
+        try (FileChannel lock = cluster.files().openLock(file.resolveSibling("postmaster.opts"));
+            FileChannel channel = cluster.files().openLock(file)) {
+          for (long start = System.nanoTime(); lock.tryLock() == null; ) {
+            if (!ClusterProcesses.pause(start, LOCK_WAIT_MAX)) {
+              throw new IOException(file + " is being changed; try again");
+            }
+          }
+          editInPlace(channel, cluster.read(file).orElse(""), kept, text);
+          return true;
+        } catch (AccessDeniedException | NoSuchFileException _) {
+          // ALTER SYSTEM cannot replace such a file either, or has never written one.
+        }
+      }
+    }
     String rest = former.lines().filter(kept).map(it -> it + "\n").collect(joining());
-    return !(text.isEmpty() && former.lines().allMatch(kept))
-        && cluster.update(file, former, rest + text, PostgresqlCluster.PRIVATE_MODE);
+    return cluster.update(file, former, rest + text, PostgresqlCluster.PRIVATE_MODE);
+  }
+
+  /**
+   * ALTER SYSTEM renames a new file into place, under a lock that no other program can take. An
+   * edit of the file that was opened before it was read can thus be lost, and is then repeated, but
+   * it never undoes the operator's change. The file is valid after each step.
+   */
+  private static void editInPlace(
+      FileChannel file, String content, Predicate<String> kept, String text) throws IOException {
+    int offset = 0;
+    int end = 0;
+    for (String line : content.split("(?<=\n)", -1)) {
+      if (!kept.test(line)) {
+        file.write(ISO_8859_1.encode("#"), offset);
+        file.force(false);
+        file.write(ISO_8859_1.encode(" ".repeat(line.stripTrailing().length() - 1)), offset + 1L);
+      } else if (!line.matches("#?\\s*")) {
+        end = offset + line.length();
+      }
+      offset += line.length();
+    }
+    file.truncate(end);
+    ByteBuffer added =
+        ISO_8859_1.encode(end == 0 || content.charAt(end - 1) == '\n' ? text : "\n" + text);
+    file.write(added, end);
+    if (added.hasRemaining()) {
+      file.truncate(end);
+      throw new IOException("the disk of " + PostgresqlConfig.AUTO_FILE + " is full");
+    }
+    file.force(false);
   }
 }
