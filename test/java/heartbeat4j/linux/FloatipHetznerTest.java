@@ -159,6 +159,8 @@ class FloatipHetznerTest {
   @ParameterizedTest
   @CsvSource({
     "401, unauthorized, renew it",
+    "403, forbidden, renew it",
+    "403, maintenance, status page",
     "429, rate_limit_exceeded, raise the monitor interval",
     "500, server_error, status page",
     "503, maintenance, maintenance"

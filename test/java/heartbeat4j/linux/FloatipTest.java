@@ -49,6 +49,7 @@ class FloatipTest {
   private String owner = OTHER_ID;
   private int failures;
   private int failureCode = 503;
+  private String retryAfter = "Fri, 31 Dec 2100 23:59:59 GMT";
   private boolean ignoresActions;
   private String addressPath = PATH;
   private int dropletCode = 200;
@@ -101,6 +102,7 @@ class FloatipTest {
     requests.add((exchange.getRequestMethod() + " " + path + " " + body).strip());
     if (failures > 0) {
       failures--;
+      exchange.getResponseHeaders().set("Retry-After", retryAfter);
       send(exchange, failureCode, "{\"message\":\"not today\"}");
     } else if (!pendingOwner.isEmpty()) {
       send(exchange, 200, reservedIp().replace("\"locked\":false", "\"locked\":true"));
@@ -310,6 +312,43 @@ class FloatipTest {
     assertEquals(4, call.exitCode());
     assertTrue(call.output().contains(text), call.output());
     assertFalse(call.output().contains("running"), call.output());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"7,7", "1,2", "86400,60", "soon,2"})
+  void retryWaitsAsLongAsTheApiAsks(String header, String seconds) throws Exception {
+    configure("retry_delay=2");
+    failures = 2;
+    failureCode = 429;
+    retryAfter = header;
+    String path = ScriptCall.installStub(directory, "sleep", "echo slept $1 s").get("PATH");
+
+    ScriptCall call =
+        ScriptCall.script(
+            directory, Map.of("HA_DIR", directory.toString(), "PATH", path), "floatip", "start");
+
+    assertEquals(0, call.exitCode(), call.output());
+    assertTrue(call.output().contains("slept " + seconds + " s"), call.output());
+  }
+
+  @Test
+  void serverIdIsNotReadThroughAProxy() throws Exception {
+    HttpServer proxy =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    proxy.createContext("/", this::answer);
+    proxy.createContext("/metadata", it -> send(it, 200, OTHER_ID));
+    proxy.start();
+    try {
+      String url = "http://127.0.0.1:" + proxy.getAddress().getPort();
+      Map<String, String> variables =
+          Map.of("HA_DIR", directory.toString(), "http_proxy", url, "no_proxy", "example.invalid");
+
+      assertEquals(0, ScriptCall.script(directory, variables, "floatip", "start").exitCode());
+
+      assertEquals(OWN_ID, owner);
+    } finally {
+      proxy.stop(0);
+    }
   }
 
   @Test
