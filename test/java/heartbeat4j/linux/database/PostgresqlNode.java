@@ -54,7 +54,7 @@ final class PostgresqlNode implements AutoCloseable {
   final PostgresqlInstance instance;
   final PostgresqlSetup setup;
   final DatabaseDriver driver;
-  final ReplicationMembers members;
+  ReplicationMembers members;
   final Path data;
   final int port;
 

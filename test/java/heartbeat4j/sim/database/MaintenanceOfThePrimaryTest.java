@@ -108,7 +108,8 @@ class MaintenanceOfThePrimaryTest {
             last.secured(),
             last.lags(),
             last.readiness(),
-            last.keptLog()));
+            last.keptLog(),
+            last.address()));
     database.runFor(10 * SECOND);
 
     assertFalse(cluster.host(primary.name()).isEligible() || primary.directory().replaced);

@@ -34,6 +34,9 @@ public final class MockPostgresql implements NodePostgresql {
   Optional<String> upstream = Optional.empty();
   public final Map<String, NodeFile> settings = new TreeMap<>();
 
+  /** Why its logins fail, until its role is restored. */
+  public Optional<String> refusal = Optional.empty();
+
   /** A copy ends at the poll with this number. */
   public int copyPolls = 1;
 
@@ -127,6 +130,17 @@ public final class MockPostgresql implements NodePostgresql {
   public void preparePrimary(String database) {
     restarted = true;
     events.add("create role on " + host.name);
+  }
+
+  @Override
+  public Optional<String> tryLogin(String database, String address) {
+    return refusal;
+  }
+
+  @Override
+  public void restoreRole(String database) {
+    refusal = Optional.empty();
+    events.add("restore role on " + host.name);
   }
 
   @Override

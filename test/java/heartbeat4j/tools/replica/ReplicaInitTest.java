@@ -432,6 +432,20 @@ class ReplicaInitTest {
   }
 
   @Test
+  void failingLoginIsRepairedWithoutACopyOrFailsTheCommand() {
+    init();
+    cluster.events.clear();
+    alice.postgresql.refusal = Optional.of("wrong password");
+
+    init();
+
+    assertPrinted("alice: cannot log in to bob: wrong password");
+    assertEquals(List.of("prepare alice", "prepare bob", "restore role on alice"), cluster.events);
+    bob.postgresql.refusal = Optional.of("no route");
+    assertFails("bob: cannot log in to alice: no route", this::init);
+  }
+
+  @Test
   void addedNodeIsSetUpWithoutANewRecord() {
     init();
     Host dave = cluster.addHost("dave");

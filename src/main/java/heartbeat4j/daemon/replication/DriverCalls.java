@@ -14,6 +14,7 @@ import heartbeat4j.protocol.replication.model.ReplicationEvent;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -49,16 +50,19 @@ final class DriverCalls {
     List.of(inspections, operations, checkpoints).forEach(WorkerPool::prestarted);
   }
 
-  void inspect(ReplicatedDatabase database, Consumer<ReplicationEvent> whenDone) {
+  void inspect(
+      ReplicatedDatabase database,
+      Map<NodeName, String> servers,
+      Consumer<ReplicationEvent> whenDone) {
     inspections.execute(() -> {
-      ReplicationEvent result = inspectNow(database);
+      ReplicationEvent result = inspectNow(database, servers);
       host.post(() -> whenDone.accept(result));
     });
   }
 
-  private ReplicationEvent inspectNow(ReplicatedDatabase database) {
+  private ReplicationEvent inspectNow(ReplicatedDatabase database, Map<NodeName, String> servers) {
     try {
-      return new ReplicationEvent.Inspected(driver.inspect(clusterOf(database)));
+      return new ReplicationEvent.Inspected(driver.inspect(clusterOf(database, servers)));
     } catch (IOException e) {
       return new ReplicationEvent.InspectionFailed(String.valueOf(e.getMessage()));
     } catch (RuntimeException | Error e) {
@@ -78,7 +82,7 @@ final class DriverCalls {
 
   private DriverOperation.Outcome runNow(DriverOperation operation, ReplicatedDatabase database) {
     try {
-      return driver.run(operation, clusterOf(database));
+      return driver.run(operation, clusterOf(database, Map.of()));
     } catch (RuntimeException | Error e) {
       return new DriverOperation.Outcome.Failed(describeInternalError(e));
     }
@@ -97,8 +101,8 @@ final class DriverCalls {
     return "the database driver has failed with " + error;
   }
 
-  private ReplicationMembers clusterOf(ReplicatedDatabase database) {
-    return new ReplicationMembers(self, database.dataNodes(), ownAddress(database));
+  private ReplicationMembers clusterOf(ReplicatedDatabase database, Map<NodeName, String> servers) {
+    return new ReplicationMembers(self, database.dataNodes(), ownAddress(database), servers);
   }
 
   private Optional<String> ownAddress(ReplicatedDatabase database) {

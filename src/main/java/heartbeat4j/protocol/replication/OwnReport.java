@@ -62,7 +62,8 @@ final class OwnReport {
                 .filter(_ -> context.settings().keepsData())
                 .map(this::readinessOf)
                 .orElse(ServerReadiness.NONE),
-            retention.keptLog());
+            retention.keptLog(),
+            context.server().latest().map(it -> it.state().address()).orElse(""));
     boolean changed = latest.filter(it -> showsSameState(it, report)).isEmpty();
     latest = Optional.of(report);
     if (changed || now.hasReached(dueAt)) {

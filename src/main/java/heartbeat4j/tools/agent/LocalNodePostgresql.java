@@ -179,6 +179,21 @@ public final class LocalNodePostgresql implements NodePostgresql, Closeable {
   }
 
   @Override
+  public Optional<String> tryLogin(String database, String address) {
+    return perform(database, it -> it.tryLogin(address));
+  }
+
+  @Override
+  public void restoreRole(String database) {
+    perform(
+        database,
+        setup -> {
+          setup.restoreRole();
+          return setup;
+        });
+  }
+
+  @Override
   public void startCopy(String database, DriverOperation.Source source) {
     DatabaseDriver driver = driverOf(database);
     ReplicationMembers cluster = clusterOf(paths, database);

@@ -54,6 +54,12 @@ public interface NodePostgresql {
   /** See {@link PostgresqlSetup#preparePrimary}. */
   void preparePrimary(String database);
 
+  /** See {@link PostgresqlSetup#tryLogin}. Nodes with version 4.5.0 refuse it. */
+  Optional<String> tryLogin(String database, String address);
+
+  /** See {@link PostgresqlSetup#restoreRole}. Nodes with version 4.5.0 refuse it. */
+  void restoreRole(String database);
+
   /**
    * Begins to replace the data of a database that the cluster does not manage yet: stops the
    * server, copies the source and follows it. The copy has no time limit, and ends with the

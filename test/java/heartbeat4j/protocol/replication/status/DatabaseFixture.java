@@ -270,6 +270,7 @@ public final class DatabaseFixture {
             checksums.getOrDefault(node, new TreeMap<>()),
             List.of(),
             settings.getOrDefault(node, new TreeMap<>())),
-        node.equals(ALICE) ? keptLog : KeptLog.NONE);
+        node.equals(ALICE) ? keptLog : KeptLog.NONE,
+        node + ":5432");
   }
 }

@@ -15,6 +15,7 @@ import heartbeat4j.protocol.model.status.StatusProblem.Code;
 import heartbeat4j.protocol.replication.model.ServerCondition;
 import heartbeat4j.protocol.replication.model.ServerReadiness;
 import heartbeat4j.protocol.replication.model.ServerReadiness.Aspect;
+import heartbeat4j.protocol.replication.model.UnmetCondition;
 import heartbeat4j.protocol.replication.model.UnmetCondition.Kind;
 import java.util.List;
 import java.util.Map;
@@ -129,7 +130,18 @@ class ReadinessFaultsTest {
       cluster.checksum(ALICE, aspect, 1).checksum(BOB, aspect, 2);
     }
 
-    assertTrue(onlyProblem().nextStep().contains("heartbeat.pgpass"));
+    assertEquals(List.of(), cluster.document().problems());
+  }
+
+  @Test
+  void onlyThePrimarysLoginThatAMoveNeedsPreventsIt() {
+    for (Kind kind : List.of(Kind.MOVE_LOSES_REPLICA, Kind.LOGIN_FAILED, Kind.DISK_FULL)) {
+      ServerReadiness primary = ServerReadiness.of(List.of(new UnmetCondition(kind, "", "")));
+
+      assertEquals(
+          kind == Kind.MOVE_LOSES_REPLICA,
+          ServerReadiness.NONE.findObstacleToMoveFrom(primary).isPresent());
+    }
   }
 
   @Test

@@ -208,7 +208,8 @@ class ReplicationCodecTest {
             .map(node -> new ReplicaLag(node, random.nextBoolean(), random.nextLong()))
             .toList(),
         readiness(),
-        new KeptLog(List.copyOf(voters().keySet()), random.nextLong()));
+        new KeptLog(List.copyOf(voters().keySet()), random.nextLong()),
+        random.nextBoolean() ? "" : "[2001:db8::1]:5432");
   }
 
   private ServerReadiness readiness() {

@@ -36,6 +36,7 @@ public final class ReadinessChecks {
   private final CatalogCheck catalogs = new CatalogCheck();
   private final ReplayCheck replay = new ReplayCheck();
   private final Subscriptions subscriptions = new Subscriptions();
+  private final LoginCheck logins = new LoginCheck();
 
   /** What the last inspection has seen, and since when. */
   private Optional<Inputs> seen = Optional.empty();
@@ -58,6 +59,7 @@ public final class ReadinessChecks {
       Activity activity,
       Data data,
       String loadTime,
+      Optional<String> host,
       boolean looksWritable,
       List<PathStamp> files) {}
 
@@ -84,6 +86,7 @@ public final class ReadinessChecks {
             state.activity(),
             state.data(),
             session.loadTime(),
+            members.host(),
             host.looksWritable(),
             host.watchedFiles());
     // No check competes with a start or a promotion.
@@ -98,6 +101,7 @@ public final class ReadinessChecks {
           .evaluate(cluster, postmaster.get(), state.primary().get(), session)
           .ifPresent(unmet::add);
     }
+    unmet.addAll(logins.findUnmet(cluster.instance(), members, state));
     // The results for a server that has ended say nothing about its successor.
     Optional<Result> result = latest.filter(it -> it.inputs.server.equals(inputs.server));
     if (result.isEmpty() && answers) {
@@ -114,7 +118,7 @@ public final class ReadinessChecks {
       seenSince = now;
     }
     boolean checking = worker.isPresent() && !Threads.hasEnded(worker.get());
-    if (!checking && (request.isPresent() || isDue(inputs, now))) {
+    if (!checking && (request.isPresent() || isDue(inputs, now) || !logins.hasTriedAll(members))) {
       Optional<Runnable> whenDone = request;
       whenDone.ifPresent(_ -> catalogs.invalidateIfQuick());
       // During a shortage of threads, the next inspection tries again.
@@ -137,7 +141,8 @@ public final class ReadinessChecks {
     boolean changed =
         !last.get().inputs.equals(inputs) && now - seenSince >= SETTLING_TIME.toNanos();
     boolean failing =
-        last.get().readiness.has(UnmetCondition.Kind.NO_SESSION)
+        logins.isFailing()
+            || last.get().readiness.has(UnmetCondition.Kind.NO_SESSION)
             || last.get().readiness.has(UnmetCondition.Kind.NOT_CHECKED)
             || last.get().readiness.has(UnmetCondition.Kind.SETTINGS_NOT_APPLICABLE);
     return changed
@@ -148,6 +153,7 @@ public final class ReadinessChecks {
       Inputs inputs, PostgresqlCluster cluster, LogPosition position, ReplicationMembers members) {
     ServerReadiness readiness;
     try {
+      logins.run(cluster, members);
       readiness = check(inputs, cluster, position, members);
       if (inputs.server.isPresent() && !inputs.server.equals(Postmaster.find(cluster))) {
         // A server that is shutting down refuses sessions too.

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import heartbeat4j.linux.DurableFile;
 import heartbeat4j.linux.HelperProcess;
 import heartbeat4j.linux.database.DatabaseDriver;
+import heartbeat4j.linux.database.check.LoginCheck;
 import heartbeat4j.linux.database.cluster.ConnectionStrings;
 import heartbeat4j.linux.database.cluster.DataIdentity;
 import heartbeat4j.linux.database.cluster.PostgresqlCluster;
@@ -48,13 +49,18 @@ public final class PostgresqlSetup {
   /** The line of the password file without the password. */
   private static final String PASSWORD_PREFIX = "*:*:*:" + ConnectionStrings.ROLE + ":";
 
+  private static final String PASSWORD = "[!-~&&[^:\\\\]]+";
+
   /** The functions are those that pg_rewind calls; the sizes need pg_read_all_stats. */
   private static final String CREATE_ROLE =
       """
       SET synchronous_commit = local;
       SET password_encryption = 'scram-sha-256';
       DO $$ BEGIN IF to_regrole('ROLE_NAME') IS NULL THEN CREATE ROLE ROLE_NAME; END IF; END $$;
-      ALTER ROLE ROLE_NAME LOGIN REPLICATION;
+      ALTER ROLE ROLE_NAME LOGIN REPLICATION INHERIT CONNECTION LIMIT -1 VALID UNTIL 'infinity';
+      ALTER ROLE ROLE_NAME RESET ALL;
+      ALTER ROLE ROLE_NAME IN DATABASE postgres RESET ALL;
+      REVOKE pg_read_all_stats FROM ROLE_NAME;
       GRANT CONNECT ON DATABASE postgres TO ROLE_NAME;
       GRANT pg_read_all_stats TO ROLE_NAME;
       GRANT EXECUTE ON FUNCTION pg_ls_dir(text, boolean, boolean), pg_stat_file(text, boolean),
@@ -158,7 +164,14 @@ public final class PostgresqlSetup {
     return PostgresqlCluster.require(instance)
         .read(instance.passwordFile())
         .filter(it -> it.startsWith(PASSWORD_PREFIX))
-        .map(it -> it.substring(PASSWORD_PREFIX.length()).strip());
+        .map(it -> it.substring(PASSWORD_PREFIX.length()).strip())
+        .filter(it -> it.matches(PASSWORD));
+  }
+
+  /** Why this node could not follow the server at this HOST:PORT, if a login fails. */
+  public Optional<String> tryLogin(String address) throws IOException {
+    return LoginCheck.tryLogin(PostgresqlCluster.require(instance), address)
+        .map(LoginCheck.Failure::cause);
   }
 
   /**
@@ -207,7 +220,7 @@ public final class PostgresqlSetup {
    */
   public void prepareHost(List<String> addresses, Duration timeout, String password)
       throws IOException {
-    if (!password.matches("[!-~&&[^:\\\\]]+")) {
+    if (!password.matches(PASSWORD)) {
       throw new IOException("the password must be printable ASCII without a colon or backslash");
     }
     PostgresqlCluster cluster = PostgresqlCluster.require(instance);
@@ -245,8 +258,6 @@ public final class PostgresqlSetup {
    */
   public void preparePrimary() throws IOException {
     PostgresqlCluster cluster = PostgresqlCluster.require(instance);
-    String password =
-        readPassword().orElseThrow(() -> new IOException(instance.passwordFile() + " is missing"));
     if (ServerControl.requireUsable(cluster) != DatabaseState.Data.PRIMARY) {
       throw new IOException("cluster " + instance + " is a replica");
     }
@@ -260,6 +271,14 @@ public final class PostgresqlSetup {
       control.stop(cluster);
       control.startAndWait(cluster);
     }
+    restoreRole();
+  }
+
+  /** Gives the replication role the stored password and its rights, on a running primary. */
+  public void restoreRole() throws IOException {
+    PostgresqlCluster cluster = PostgresqlCluster.require(instance);
+    String password =
+        readPassword().orElseThrow(() -> new IOException(instance.passwordFile() + " is missing"));
     // psql sends only the verifier. Without a terminal, it reads the password from its input.
     List<String> command =
         List.of(

@@ -37,6 +37,7 @@ public sealed interface ReplicationMessage {
    * @param secured see {@link DatabaseState}
    * @param lags on a primary, its connected replicas
    * @param readiness the result of its checks of itself
+   * @param address see {@link DatabaseState}
    */
   record Report(
       long copyId,
@@ -49,7 +50,8 @@ public sealed interface ReplicationMessage {
       LogPosition secured,
       List<ReplicaLag> lags,
       ServerReadiness readiness,
-      KeptLog keptLog)
+      KeptLog keptLog,
+      String address)
       implements ReplicationMessage {
     public Report {
       lags = List.copyOf(lags);

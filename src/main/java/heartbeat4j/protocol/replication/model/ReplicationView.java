@@ -2,6 +2,7 @@ package heartbeat4j.protocol.replication.model;
 
 import heartbeat4j.protocol.model.NodeName;
 import java.util.Collections;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -29,5 +30,34 @@ public record ReplicationView(
   public ReplicationView {
     reports = Collections.unmodifiableSortedMap(new TreeMap<>(reports));
     incomplete = Collections.unmodifiableSortedSet(new TreeSet<>(incomplete));
+  }
+
+  /**
+   * The addresses of the other servers with the present data: the primary and those that stream.
+   */
+  public Map<NodeName, String> otherServers() {
+    Map<NodeName, String> servers = new TreeMap<>();
+    reports.forEach((node, report) -> {
+      boolean current =
+          switch (report.condition()) {
+            case STREAMING -> true;
+            case PRIMARY, PRIMARY_UNPROTECTED, COMMITS_WAITING ->
+                record.filter(it -> it.primary().equals(node)).isPresent();
+            case WITNESS,
+                UNKNOWN,
+                STOPPED,
+                BUSY,
+                UNRESPONSIVE,
+                NOT_STREAMING,
+                REWINDING,
+                COPYING,
+                NEEDS_COPY ->
+                false;
+          };
+      if (current && !node.equals(settings.self()) && !report.address().isEmpty()) {
+        servers.put(node, report.address());
+      }
+    });
+    return servers;
   }
 }

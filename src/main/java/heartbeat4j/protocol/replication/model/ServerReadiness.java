@@ -29,7 +29,9 @@ public record ServerReadiness(
 
   /** The names are sent to the other members: add, but never rename. */
   public enum Aspect {
-    /** The key of the other checksums, so they cannot be compared if it differs. */
+    /**
+     * The key of the other checksums, so they cannot be compared if it differs. A login then fails.
+     */
     PASSWORD,
     /** Release 4.5.0 sends another checksum of the rules, as ACCESS_RULES. */
     RULES,
@@ -89,7 +91,10 @@ public record ServerReadiness(
 
   /** A database that does not work on the primary either is no reason to stay there. */
   public Optional<UnmetCondition> findObstacleToMoveFrom(ServerReadiness primary) {
-    return unmet.stream()
+    return Stream.concat(
+            unmet.stream(),
+            primary.unmet.stream()
+                .filter(it -> it.kind() == UnmetCondition.Kind.MOVE_LOSES_REPLICA))
         .filter(it -> it.kind().prevents(UnmetCondition.Impact.PLANNED_MOVE))
         .filter(it -> it.kind() != UnmetCondition.Kind.DATABASE_UNUSABLE || lacksMoreThan(primary))
         .findFirst();
@@ -117,6 +122,6 @@ public record ServerReadiness(
             .filter(it -> checksums.containsKey(it) && other.checksums.containsKey(it))
             .filter(it -> !Objects.equals(checksums.get(it), other.checksums.get(it)))
             .toList();
-    return different.contains(Aspect.PASSWORD) ? List.of(Aspect.PASSWORD) : different;
+    return different.contains(Aspect.PASSWORD) ? List.of() : different;
   }
 }

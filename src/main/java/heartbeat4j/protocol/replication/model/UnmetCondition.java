@@ -41,6 +41,7 @@ public record UnmetCondition(Kind kind, String cause, NextStep remedy) {
     NOT_INSTALLED(Impact.NOTHING, "%s has no server for it"),
     NOT_SET_UP(Impact.NOTHING, "%s has not been set up for replication"),
     REPLICATION_REFUSED(Impact.NOTHING, "no replica could connect to %s"),
+    LOGIN_FAILED(Impact.NOTHING, "%s could not become a replica of another data node"),
     ARCHIVE_BACKLOG(Impact.NOTHING, "%s has log that is missing from the archive"),
     COPY_IMPOSSIBLE(Impact.NOTHING, "the data on %s could not be replaced by a copy"),
     PROMOTION_UNFINISHED(
@@ -57,6 +58,8 @@ public record UnmetCondition(Kind kind, String cause, NextStep remedy) {
     REPLAY_STALLED(Impact.PLANNED_MOVE, "the replay on %s is held up"),
     DISK_FULL(Impact.PLANNED_MOVE, "the disk for the log on %s is almost full"),
     DATABASE_UNUSABLE(Impact.PLANNED_MOVE, "a database does not work on %s"),
+    /** That of the primary prevents a move to its replica as well. */
+    MOVE_LOSES_REPLICA(Impact.PLANNED_MOVE, "a replication login between %s and its peer fails"),
     SETTINGS_NOT_APPLICABLE(Impact.PROMOTION, "the cluster cannot change the settings on %s"),
     DISK_HANGS(Impact.START, "a disk of the database on %s hangs"),
     LOG_MISSING(Impact.START, "the directory with the log on %s is missing"),

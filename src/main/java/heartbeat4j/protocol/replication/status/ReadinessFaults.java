@@ -100,12 +100,6 @@ record ReadinessFaults(DatabaseFacts facts) {
     String nodes = primary + " and " + node;
     Code differ = Code.DATABASE_NODES_DIFFER;
     return switch (aspect) {
-      case PASSWORD ->
-          new Diagnosis(
-              differ,
-              nodes + " have different replication passwords",
-              "copy heartbeat.pgpass in PostgreSQL's configuration directory from %s to %s"
-                  .formatted(primary, node));
       case RULES ->
           new Diagnosis(
               differ,
@@ -117,7 +111,7 @@ record ReadinessFaults(DatabaseFacts facts) {
               "port, ssl or listen_addresses admit other clients on %s than on %s"
                   .formatted(node, primary),
               adviseApply(" --restart"));
-      case SESSION_SETTINGS, SETTINGS ->
+      case SESSION_SETTINGS, SETTINGS, PASSWORD ->
           new Diagnosis(
               differ,
               "default_transaction_read_only, search_path or the preloaded libraries differ between"

@@ -223,6 +223,7 @@ public final class ReplicationCodec {
     addReadiness(fields, report.readiness());
     fields.add("awaited", report.keptLog().nodes().stream().map(Words::of).collect(joining(" ")));
     fields.add("kept", Words.of(report.keptLog().bytes()));
+    fields.add("address", Words.of(report.address()));
   }
 
   private static void addReadiness(Fields fields, ServerReadiness readiness) {
@@ -310,7 +311,8 @@ public final class ReplicationCodec {
         readReadiness(fields),
         fields.has("kept")
             ? new KeptLog(readNodes(fields.words("awaited")), fields.words("kept").number())
-            : KeptLog.NONE);
+            : KeptLog.NONE,
+        fields.has("address") ? fields.text("address") : "");
   }
 
   private static ServerReadiness readReadiness(Fields fields) throws MalformedException {
