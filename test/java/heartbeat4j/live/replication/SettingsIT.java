@@ -127,9 +127,10 @@ class SettingsIT extends SharedDatabaseLab {
 
     assertOutput(cluster.alice, RESTART, 1, "bob: PostgreSQL did not start", "former files");
 
+    awaitOutput(cluster.carol, "ha status", "settings from alice has not been completed");
+    inConfig(cluster.alice, "rm conf.d/huge.conf");
     assertRecovers();
     assertEquals(started, startTimeOfServer(cluster.alice));
-    inConfig(cluster.alice, "rm conf.d/huge.conf");
     assertOutput(cluster.alice, RESTART, 0, "OK: 3 of 3");
     assertEquals(started, startTimeOfServer(cluster.alice));
   }

@@ -74,6 +74,11 @@ public final class LocalNodeSettings implements NodeSettings {
   }
 
   @Override
+  public void setUnfinished(String database, boolean unfinished) {
+    run(database, it -> it.setUnfinished(unfinished));
+  }
+
+  @Override
   public void installShared(String database, Map<String, NodeFile> files, Managed managed) {
     Map<String, Optional<ConfigFile>> wanted = new TreeMap<>();
     files.forEach((name, file) ->

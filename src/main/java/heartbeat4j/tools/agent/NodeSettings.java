@@ -25,6 +25,9 @@ public interface NodeSettings {
   /** Why the server would not reload or start with its present files. */
   List<String> findErrors(String database);
 
+  /** Sets or clears the marker for the status. Nodes with version 4.5.0 refuse it. */
+  void setUnfinished(String database, boolean unfinished);
+
   /** Replaces these files, and derives the managed ones again. */
   void installShared(String database, Map<String, NodeFile> files, Managed managed);
 

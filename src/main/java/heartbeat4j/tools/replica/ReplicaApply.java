@@ -10,6 +10,7 @@ import heartbeat4j.tools.agent.NodeReplication.Stored;
 import heartbeat4j.tools.agent.NodeSettings.Managed;
 import heartbeat4j.tools.agent.NodeSettings.Shared;
 import heartbeat4j.tools.cluster.ClusterNode;
+import heartbeat4j.tools.cluster.Convergence;
 import heartbeat4j.tools.cluster.Coordinator;
 import heartbeat4j.tools.remote.NodeException;
 import java.util.ArrayList;
@@ -46,6 +47,7 @@ final class ReplicaApply {
     ClusterNode local = coordinator.local();
     List<String> errors = local.settings.findErrors(database);
     if (!errors.isEmpty()) {
+      markUnfinished();
       throw refusal(describe(local, errors) + "\ncorrect that, and run the command again");
     }
     boolean differs = printPlan();
@@ -62,6 +64,7 @@ final class ReplicaApply {
       coordinator.confirm();
     }
     nodes.forEach(this::requireUnchanged);
+    markUnfinished();
     try {
       nodes.keySet().forEach(this::install);
       nodes.keySet().forEach(this::reload);
@@ -75,6 +78,25 @@ final class ReplicaApply {
       restarts.restartPrimary(managed());
     } else {
       restarts.printPending();
+    }
+    nodes.keySet().forEach(this::markFinished);
+    if (restart) {
+      new Convergence(coordinator, List.of(local)).awaitReplicationOf(database);
+    }
+  }
+
+  /** The marker outlasts a command that fails or is killed, and lets the status warn. */
+  private void markUnfinished() {
+    if (restart && !dryRun) {
+      coordinator.local().settings.setUnfinished(database, true);
+    }
+  }
+
+  private void markFinished(ClusterNode node) {
+    try {
+      node.settings.setUnfinished(database, false);
+    } catch (NodeException e) {
+      coordinator.print("warning: " + e.getMessage());
     }
   }
 

@@ -37,14 +37,17 @@ record ServerRestarts(Coordinator coordinator, DatabaseGroup group, List<Cluster
   }
 
   void printPending() {
-    List<String> lines =
-        nodes.stream()
-            .flatMap(node ->
-                findPending(node).map(it -> node.name + ": needs a restart for " + it).stream())
-            .toList();
+    List<String> lines = describePending();
     if (!lines.isEmpty()) {
       coordinator.print(String.join("\n", lines) + "\nRun the command again with --restart");
     }
+  }
+
+  private List<String> describePending() {
+    return nodes.stream()
+        .flatMap(
+            node -> findPending(node).map(it -> node.name + ": needs a restart for " + it).stream())
+        .toList();
   }
 
   void restartReplicas() {
@@ -56,7 +59,7 @@ record ServerRestarts(Coordinator coordinator, DatabaseGroup group, List<Cluster
     }
   }
 
-  /** Also restarts the replicas that can now take a lower limit, and prints the status. */
+  /** Also restarts the replicas that can now take a lower limit, and verifies the result. */
   void restartPrimary(Managed managed) {
     String database = group.database().resource();
     ClusterNode primary = primary();
@@ -67,7 +70,13 @@ record ServerRestarts(Coordinator coordinator, DatabaseGroup group, List<Cluster
         restartIfPending(node);
       }
     }
-    new Convergence(coordinator, List.of(coordinator.local())).awaitReplicationOf(database);
+    List<String> left = describePending();
+    if (!left.isEmpty()) {
+      throw new NodeException(
+          String.join("\n", left)
+              + "\nthose values are still not in force; check whether an option in pg_ctl.conf"
+              + " overrides them, and run the command again");
+    }
   }
 
   private ClusterNode primary() {

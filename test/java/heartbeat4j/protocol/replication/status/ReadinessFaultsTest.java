@@ -109,6 +109,27 @@ class ReadinessFaultsTest {
   }
 
   @Test
+  void unfinishedApplyIsAWarningWhileARestartIsPending() {
+    cluster.unmet(ALICE, Kind.APPLY_UNFINISHED, "", "apply it");
+    assertEquals(List.of(), cluster.document().problems());
+    assertEquals(List.of(), cluster.document().databases().getFirst().notes());
+
+    cluster.unmet(BOB, Kind.RESTART_PENDING, "shared_buffers", "restart it");
+
+    assertTrue(onlyProblem().text().contains("from alice has not been completed"));
+  }
+
+  @Test
+  void unfinishedApplyIsAWarningWhileTheSettingsDiffer() {
+    cluster
+        .unmet(ALICE, Kind.APPLY_UNFINISHED, "", "apply it")
+        .checksum(ALICE, Aspect.SETTINGS, 1)
+        .checksum(BOB, Aspect.SETTINGS, 2);
+
+    assertTrue(onlyProblem().text().contains("has not been completed"));
+  }
+
+  @Test
   void equalSettingsTakeNoRoomInAReport() {
     ServerReadiness readiness = withSettings(Map.of(1, "port"));
 

@@ -102,6 +102,13 @@ public final class ReadinessChecks {
           .ifPresent(unmet::add);
     }
     unmet.addAll(logins.findUnmet(cluster.instance(), members, state));
+    if (PathStamp.exists(cluster.instance().applyMarker())) {
+      unmet.add(
+          new UnmetCondition(
+              UnmetCondition.Kind.APPLY_UNFINISHED,
+              "",
+              HostChecks.adviseRestart(cluster.instance())));
+    }
     // The results for a server that has ended say nothing about its successor.
     Optional<Result> result = latest.filter(it -> it.inputs.server.equals(inputs.server));
     if (result.isEmpty() && answers) {

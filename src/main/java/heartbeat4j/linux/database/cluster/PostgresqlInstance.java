@@ -45,6 +45,11 @@ public record PostgresqlInstance(int version, String name, Path configRoot, Path
     return configDirectory().resolve("postgresql.conf");
   }
 
+  /** It exists from the start of {@code ha replica apply --restart} until any apply succeeds. */
+  public Path applyMarker() {
+    return configDirectory().resolve("heartbeat.applying");
+  }
+
   public Path passwordFile() {
     return configDirectory().resolve("heartbeat.pgpass");
   }

@@ -2,6 +2,7 @@ package heartbeat4j.linux.database.setup;
 
 import heartbeat4j.linux.HelperProcess;
 import heartbeat4j.linux.database.check.SessionCheck;
+import heartbeat4j.linux.database.cluster.PathStamp;
 import heartbeat4j.linux.database.cluster.PostgresqlCluster;
 import heartbeat4j.linux.database.cluster.PostgresqlConfig;
 import heartbeat4j.linux.database.cluster.PostgresqlConfig.Assignment;
@@ -67,6 +68,15 @@ public final class SettingsChange {
   /** The files that the data nodes share, by their names. */
   public Map<String, ConfigFile> read() throws IOException {
     return new SharedFiles(PostgresqlCluster.require(instance)).read();
+  }
+
+  public void setUnfinished(boolean unfinished) throws IOException {
+    PostgresqlCluster cluster = PostgresqlCluster.require(instance);
+    if (unfinished) {
+      cluster.write(instance.applyMarker(), "", PostgresqlCluster.PUBLIC_MODE);
+    } else if (PathStamp.exists(instance.applyMarker())) {
+      cluster.files().delete(instance.applyMarker());
+    }
   }
 
   /** An empty value removes the file. */
@@ -159,20 +169,26 @@ public final class SettingsChange {
 
   /** The changed settings that need a restart, as one text. */
   public Optional<String> findPendingRestart() throws IOException {
-    return findCauses(UnmetCondition.Kind.RESTART_PENDING).stream().findFirst();
+    List<UnmetCondition> found =
+        findUnmet(UnmetCondition.Kind.NO_SESSION, UnmetCondition.Kind.RESTART_PENDING);
+    if (!found.isEmpty() && found.getFirst().kind() == UnmetCondition.Kind.NO_SESSION) {
+      throw new IOException("cannot query its settings: " + found.getFirst().cause());
+    }
+    return found.stream().map(UnmetCondition::cause).findFirst();
   }
 
   private List<String> findCauses(UnmetCondition.Kind... kinds) throws IOException {
+    return findUnmet(kinds).stream().map(UnmetCondition::cause).toList();
+  }
+
+  private List<UnmetCondition> findUnmet(UnmetCondition.Kind... kinds) throws IOException {
     PostgresqlCluster cluster = PostgresqlCluster.require(instance);
     Optional<Postmaster> server = control.find(cluster).filter(Postmaster::ready);
     if (server.isEmpty()) {
       return List.of();
     }
     return new SessionCheck(cluster, server.get(), members)
-        .run().unmet().stream()
-            .filter(it -> List.of(kinds).contains(it.kind()))
-            .map(UnmetCondition::cause)
-            .toList();
+        .run().unmet().stream().filter(it -> List.of(kinds).contains(it.kind())).toList();
   }
 
   /** The group must be in maintenance. A replica may not accept sessions yet when this returns. */

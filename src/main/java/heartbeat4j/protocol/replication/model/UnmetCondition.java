@@ -29,6 +29,8 @@ public record UnmetCondition(Kind kind, String cause, NextStep remedy) {
   /** The names are sent to the other members: add, but never rename. */
   public enum Kind {
     RESTART_PENDING(Impact.NOTE, "the server on %s needs a restart for changed settings"),
+    /** The status hides it, or makes it a warning, depending on the other nodes. */
+    APPLY_UNFINISHED(Impact.NOTE, "a change of the settings from %s has not been completed"),
     SLOT_ON_PRIMARY(Impact.NOTE, "a switchover or failover does not carry over the slots on %s"),
     SLOT_UNREAD(Impact.NOTE, "the replica %s has a replication slot that nobody reads"),
     SLOT_RETAINS_LOG(Impact.NOTHING, "an unread replication slot fills the disk of %s with log"),

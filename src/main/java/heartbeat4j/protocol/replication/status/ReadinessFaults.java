@@ -19,7 +19,7 @@ record ReadinessFaults(DatabaseFacts facts) {
       // Restored data and the need for a copy have diagnoses of their own.
       if (facts.stateOf(node) != DatabaseStatus.State.NEEDS_COPY && !facts.isRestored(node)) {
         facts.readinessOf(node).unmet().stream()
-            .filter(it -> it.kind().isWarning())
+            .filter(it -> it.kind().isWarning() || (isMarker(it) && isChangeIncomplete()))
             .forEach(it -> found.add(diagnose(node, it)));
         facts.view().record().ifPresent(it -> found.addAll(compare(node, it.primary())));
       }
@@ -27,16 +27,33 @@ record ReadinessFaults(DatabaseFacts facts) {
     return found;
   }
 
+  private static boolean isMarker(UnmetCondition condition) {
+    return condition.kind() == UnmetCondition.Kind.APPLY_UNFINISHED;
+  }
+
+  /** False once the operator has taken the edit back, or has completed the change by hand. */
+  private boolean isChangeIncomplete() {
+    return settingsDiffer()
+        || allReadiness().stream().anyMatch(it -> it.has(UnmetCondition.Kind.RESTART_PENDING));
+  }
+
+  private boolean settingsDiffer() {
+    List<ServerReadiness> all = allReadiness();
+    return all.stream()
+        .flatMap(one -> all.stream().flatMap(it -> one.differencesFrom(it).stream()))
+        .anyMatch(it -> it == ServerReadiness.Aspect.SETTINGS);
+  }
+
+  private List<ServerReadiness> allReadiness() {
+    return facts.view().settings().dataNodes().stream().map(facts::readinessOf).toList();
+  }
+
   /** The unmet conditions that are no faults. */
   List<DatabaseStatus.Note> findNotes() {
     List<DatabaseStatus.Note> notes = new ArrayList<>();
-    List<NodeName> nodes = facts.view().settings().dataNodes();
-    List<ServerReadiness> all = nodes.stream().map(facts::readinessOf).toList();
-    if (all.stream()
-        .flatMap(one -> all.stream().flatMap(it -> one.differencesFrom(it).stream()))
-        .anyMatch(it -> it == ServerReadiness.Aspect.SETTINGS)) {
+    if (settingsDiffer()) {
       String names =
-          all.stream()
+          allReadiness().stream()
               .flatMap(it -> it.settings().values().stream())
               .filter(it -> !it.isEmpty())
               .distinct()
@@ -45,9 +62,9 @@ record ReadinessFaults(DatabaseFacts facts) {
       String text = "the settings of the data nodes differ" + (names.isEmpty() ? "" : " in ");
       notes.add(new DatabaseStatus.Note(text + names, adviseApply("")));
     }
-    for (NodeName node : nodes) {
+    for (NodeName node : facts.view().settings().dataNodes()) {
       facts.readinessOf(node).unmet().stream()
-          .filter(it -> !it.kind().isWarning())
+          .filter(it -> !it.kind().isWarning() && !isMarker(it))
           .forEach(it -> notes.add(new DatabaseStatus.Note(it.describe(node), it.remedy())));
     }
     return notes;
