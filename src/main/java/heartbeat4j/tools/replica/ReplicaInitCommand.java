@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
       "Replicate this node's database, and add it to a group.",
       "Reaches the nodes with ssh, lists its steps and asks first. The data directories of the"
           + " other nodes are renamed, never deleted. For a database that is already replicated,"
-          + " it sets up the nodes that are new or reinstalled."
+          + " it sets up the nodes that are new or reinstalled, and repairs their logins."
     })
 final class ReplicaInitCommand extends ClusterCommand {
   @Parameters(

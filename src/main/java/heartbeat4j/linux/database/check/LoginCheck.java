@@ -26,16 +26,19 @@ public final class LoginCheck {
   private static final Duration TIMEOUT = Duration.ofSeconds(6);
 
   /**
-   * It calls the functions of pg_rewind, and prints what else the role lacks. Both logins are
-   * replication connections, which are available even if the clients have taken all others.
+   * It calls the functions of pg_rewind, and prints what else would fail a rewind or a copy. Both
+   * logins are replication connections, which are available even if the clients have taken all
+   * others.
    */
   private static final String SCRIPT =
       """
       SELECT FROM pg_ls_dir('pg_twophase', true, false) a, pg_stat_file('PG_VERSION', true) b,
         pg_read_binary_file('PG_VERSION') c, pg_read_binary_file('PG_VERSION', 0, 0, true) d LIMIT 0;
-      SELECT current_user || ' lacks pg_read_all_stats, or has too low a connection limit'
-      FROM pg_roles WHERE rolname = current_user
-        AND (rolconnlimit BETWEEN 0 AND 2 OR NOT pg_has_role('pg_read_all_stats', 'USAGE'));
+      SELECT 'the role ' || rolname || ' ' || fault FROM pg_roles, LATERAL (SELECT CASE
+        WHEN NOT pg_has_role('pg_read_all_stats', 'USAGE') THEN 'lacks pg_read_all_stats'
+        WHEN rolconnlimit BETWEEN 0 AND 2 THEN 'has too low a connection limit'
+        WHEN rolconfig::text ~ 'preload_libraries' THEN 'preloads libraries' END) faults(fault)
+      WHERE rolname = current_user AND fault IS NOT NULL;
       \\connect -reuse-previous=on replication=true
       """;
 
