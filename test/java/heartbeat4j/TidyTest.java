@@ -57,7 +57,7 @@ class TidyTest {
       // The output of other programs, and the errors of the system and of libraries.
       "AgentChecks ControlClient DirectorPrograms FenceAgentApi Firewall FirewallRules IpvsListing"
           + " Libc LinkFailures NftProcess ProbeRunner ResourceStatus ScriptRun SqlProbe StatusText"
-          + " ControlData DataRewind ServerControl WalDirectory"
+          + " ControlData DataRewind LoginCheck ServerControl WalDirectory"
           // The directives of configuration files.
           + " AccessRules ClusterFiles KeepalivedImport ServerPoolReader"
           // Fixed markers in a file, a stream or a field, which writer and reader share.

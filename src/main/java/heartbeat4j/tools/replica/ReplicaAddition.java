@@ -92,8 +92,11 @@ record ReplicaAddition(
   }
 
   private void awaitLogins(ReplicaSteps steps) {
-    List<String> failures;
-    for (int polls = 0; !(failures = tryLogins(steps)).isEmpty(); polls++) {
+    for (int polls = 0; ; polls++) {
+      List<String> failures = tryLogins(steps);
+      if (failures.isEmpty()) {
+        return;
+      }
       if (polls == POLLS_MAX) {
         throw new NodeException(
             String.join("\n", failures)

@@ -33,7 +33,8 @@ public final class LoginCheck {
   private static final String SCRIPT =
       """
       SELECT FROM pg_ls_dir('pg_twophase', true, false) a, pg_stat_file('PG_VERSION', true) b,
-        pg_read_binary_file('PG_VERSION') c, pg_read_binary_file('PG_VERSION', 0, 0, true) d LIMIT 0;
+        pg_read_binary_file('PG_VERSION') c, pg_read_binary_file('PG_VERSION', 0, 0, true) d
+      LIMIT 0;
       SELECT 'the role ' || rolname || ' ' || fault FROM pg_roles, LATERAL (SELECT CASE
         WHEN NOT pg_has_role('pg_read_all_stats', 'USAGE') THEN 'lacks pg_read_all_stats'
         WHEN rolconnlimit BETWEEN 0 AND 2 THEN 'has too low a connection limit'
