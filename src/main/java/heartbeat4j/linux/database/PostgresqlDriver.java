@@ -179,13 +179,13 @@ final class PostgresqlDriver implements DatabaseDriver {
   private static Limit limitOf(DriverOperation operation) {
     return switch (operation) {
       case DriverOperation.Kill _ -> Limit.ofSeconds(5);
-      // The clients of a planned move wait for it, and the former primary could serve them.
-      case DriverOperation.PreparePromotion _ -> Limit.ofSeconds(15);
-      case DriverOperation.Require _,
+      // A stop, or the return of a planned move, may wait for one of these small writes.
+      case DriverOperation.PreparePromotion _,
+          DriverOperation.Require _,
           DriverOperation.Promote _,
           DriverOperation.Detach _,
           DriverOperation.Trust _ ->
-          Limit.ofSeconds(60);
+          Limit.ofSeconds(15);
       case DriverOperation.Start _, DriverOperation.Stop _, DriverOperation.Compare _ ->
           Limit.ofSeconds(180);
       case DriverOperation.Checkpoint _ -> Limit.ofSeconds(CHECKPOINT_MAX.toSeconds() + 10);
