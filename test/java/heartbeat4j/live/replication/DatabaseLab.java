@@ -125,11 +125,17 @@ public final class DatabaseLab implements AutoCloseable {
 
   /** Like the other method, but calls {@code prepare} for each host before its first daemon. */
   static DatabaseLab replicated(Carol role, Consumer<LabHost> prepare, String... haCfLines) {
+    return replicatedAfter(it -> it.lab.hosts().forEach(prepare), role, haCfLines);
+  }
+
+  /** Like {@link #replicated}, but calls {@code prepare} before the first daemon starts. */
+  static DatabaseLab replicatedAfter(
+      Consumer<DatabaseLab> prepare, Carol role, String... haCfLines) {
     return build(
         role,
         it -> {
           it.installPackages();
-          it.lab.hosts().forEach(prepare);
+          prepare.accept(it);
           sh(it.alice, APPLICATION);
           it.createCluster();
           sh(it.alice, "ha replica init " + DATABASE + " --yes");

@@ -43,8 +43,16 @@ final class RandomFaults {
     MOVE,
     STANDBY,
     RESTART,
-    MAINTENANCE
+    MAINTENANCE,
+    HUNG_DATA_DISK,
+    HUNG_LOG_DISK,
+    HUNG_ARCHIVE,
+    STALLED_CLIENTS
   }
+
+  /** The kinds in which something outside the daemon and its server hangs. */
+  static final List<Kind> HANGS =
+      List.of(Kind.HUNG_DATA_DISK, Kind.HUNG_LOG_DISK, Kind.HUNG_ARCHIVE, Kind.STALLED_CLIENTS);
 
   /** A fault that lasts; {@code repair} is possible while {@code needsUp} is not down. */
   private record Lasting(String text, Optional<LabHost> needsUp, Runnable repair) {}
@@ -55,7 +63,12 @@ final class RandomFaults {
   private final DatabaseLab cluster;
   private final Random random;
   private final Consumer<String> journal;
+  private final HangingDisks disks;
+  private final Optional<OutsideServer> outside;
   private final List<Lasting> lasting = new ArrayList<>();
+
+  /** The lasting faults that are among the {@link #HANGS}. */
+  private final Set<Lasting> hangs = new HashSet<>();
 
   /** The hosts that are off or frozen. */
   private final Set<LabHost> down = new HashSet<>();
@@ -69,7 +82,19 @@ final class RandomFaults {
   /** Set by a wipe, and cleared by {@link #repairAll}: a majority must keep the record. */
   private boolean wiped;
 
+  /** For a lab in which none of the {@link #HANGS} is possible. */
   RandomFaults(DatabaseLab cluster, Random random, Consumer<String> journal) {
+    this(cluster, new HangingDisks(), Optional.empty(), random, journal);
+  }
+
+  RandomFaults(
+      DatabaseLab cluster,
+      HangingDisks disks,
+      Optional<OutsideServer> outside,
+      Random random,
+      Consumer<String> journal) {
+    this.disks = disks;
+    this.outside = outside;
     this.cluster = cluster;
     this.random = random;
     this.journal = journal;
@@ -96,6 +121,32 @@ final class RandomFaults {
     }
   }
 
+  /** Makes one thing hang on a data node; all hosts must be up. */
+  Kind injectHang() {
+    while (true) {
+      Kind kind = pick(HANGS);
+      LabHost host = pick(cluster.dataNodes());
+      if (inject(kind, host)) {
+        journal.accept(kind + " " + host.name());
+        return kind;
+      }
+    }
+  }
+
+  /** Moves the primary away, and waits until that has ended in any way, or has been refused. */
+  Kind moveAway(LabHost primary, LabHost replica) {
+    Kind kind = pick(List.of(Kind.MOVE, Kind.STANDBY));
+    String command = "ha move --wait %s %s".formatted(DatabaseLab.VIP, replica.name());
+    if (kind == Kind.STANDBY) {
+      command = "ha standby --wait " + primary.name();
+      undoCommands.put("ha online " + primary.name(), primary);
+    }
+    journal.accept(command);
+    journal.accept(
+        primary.run("sh", "-c", "timeout 90 " + command).text().indent(4).stripTrailing());
+    return kind;
+  }
+
   private LabHost pickTarget() {
     LabHost any = pick(cluster.lab.hosts());
     return random.nextBoolean()
@@ -109,7 +160,8 @@ final class RandomFaults {
     return switch (kind) {
       case POWER_CUT -> cutPower(host, /* wipe= */ false);
       case WIPED_STATE -> !wiped && cutPower(host, /* wipe= */ true);
-      case FROZEN_HOST -> freeze(host);
+      // A process that waits for a disk cannot be frozen.
+      case FROZEN_HOST -> !disks.isAnyFrozen(host) && freeze(host);
       case KILLED_DAEMON -> signal(host, "heartbeat", "main", "KILL");
       case HUNG_DAEMON -> suspend(host, "heartbeat");
       case KILLED_SERVER -> signal(host, DatabaseLab.UNIT, "all", "KILL");
@@ -123,7 +175,24 @@ final class RandomFaults {
       case STANDBY -> set(host, "ha standby " + host.name(), "ha online " + host.name());
       case RESTART -> succeeds(host, "systemctl restart --no-block heartbeat");
       case MAINTENANCE -> set(host, "ha maintenance", "ha maintenance --off");
+      case HUNG_DATA_DISK -> hang(host, HangingDisks.Use.DATA);
+      case HUNG_LOG_DISK -> hang(host, HangingDisks.Use.LOG);
+      case HUNG_ARCHIVE -> hang(host, HangingDisks.Use.ARCHIVE);
+      case STALLED_CLIENTS ->
+          outside.isPresent()
+              && outside.get().stallClients()
+              && addHang("release the clients", outside.get()::releaseClients);
     };
+  }
+
+  private boolean hang(LabHost host, HangingDisks.Use use) {
+    return disks.freeze(host, use)
+        && addHang("thaw %s of %s".formatted(use, host.name()), () -> disks.thaw(host, use));
+  }
+
+  private boolean addHang(String text, Runnable repair) {
+    lasting.add(new Lasting(text, Optional.empty(), repair));
+    return hangs.add(lasting.getLast());
   }
 
   /** Cuts the power of this host until a repair boots it. */
@@ -133,6 +202,8 @@ final class RandomFaults {
   }
 
   private boolean cutPower(LabHost host, boolean wipe) {
+    // Unlike those of a real host, its processes cannot end while they wait for a disk.
+    disks.thawAll(host);
     host.powerCut();
     wiped |= wipe;
     return takeDown(
@@ -230,11 +301,16 @@ final class RandomFaults {
 
   /** Repairs a random fault, if there is one. */
   void repairOne() {
+    repairOneOf(lasting);
+  }
+
+  private void repairOneOf(List<Lasting> faults) {
     List<Lasting> possible =
-        lasting.stream().filter(it -> it.needsUp.filter(down::contains).isEmpty()).toList();
+        faults.stream().filter(it -> it.needsUp.filter(down::contains).isEmpty()).toList();
     if (!possible.isEmpty()) {
       Lasting fault = pick(possible);
       lasting.remove(fault);
+      hangs.remove(fault);
       fault.repair.run();
       journal.accept("  " + fault.text);
     }
@@ -242,15 +318,23 @@ final class RandomFaults {
 
   /** Repairs all faults in a random order, and then withdraws the operator's settings. */
   void repairAll() {
+    repairAllButHangs();
     while (!lasting.isEmpty()) {
       repairOne();
+    }
+    wiped = false;
+  }
+
+  /** As {@link #repairAll}, but the {@link #HANGS} go on. */
+  void repairAllButHangs() {
+    while (lasting.size() > hangs.size()) {
+      repairOneOf(lasting.stream().filter(it -> !hangs.contains(it)).toList());
     }
     undoCommands.forEach((command, host) -> {
       cluster.await(command + " succeeds", () -> succeeds(host, command));
       journal.accept("  " + command);
     });
     undoCommands.clear();
-    wiped = false;
   }
 
   private <T> T pick(List<T> choices) {
