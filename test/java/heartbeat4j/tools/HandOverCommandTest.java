@@ -5,11 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.daemon.control.ControlAnswer;
 import heartbeat4j.daemon.control.ControlClient;
+import heartbeat4j.daemon.control.ControlHandler;
 import heartbeat4j.daemon.control.ControlRequest;
 import heartbeat4j.daemon.control.ResourceScope;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -97,6 +99,21 @@ class HandOverCommandTest {
             "hb_standby: heartbeat is not running on this machine; start it first",
             "hb_takeover: heartbeat is not running on this machine; start it first"),
         err.text().lines().toList());
+  }
+
+  @Test
+  void daemonThatAnswersPingsMayTakeItsTimeForTheRequest() throws IOException {
+    CompletableFuture<ControlAnswer> pinged = new CompletableFuture<>();
+    ControlHandler handler =
+        (request, reply) -> {
+          if (request instanceof ControlRequest.Ping) {
+            pinged.complete(ControlAnswer.Ok.of());
+          }
+          var _ = pinged.thenAccept(reply);
+        };
+    try (var _ = FakeDaemon.open(socket(), handler)) {
+      assertEquals(0, takeover());
+    }
   }
 
   @Test

@@ -17,7 +17,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
@@ -37,6 +36,9 @@ public final class ControlClient {
 
   /** The status grows with nodes and groups; a longer response fails the request. */
   private static final int RESPONSE_CHARS_MAX = 16 * 1024 * 1024;
+
+  /** Most moves are answered before this time, and then need no second request. */
+  private static final Duration PING_DELAY = Duration.ofSeconds(1);
 
   private ControlClient() {}
 
@@ -81,20 +83,20 @@ public final class ControlClient {
                 prepared.countDown();
               }
             });
+    Duration waited = timeout;
     try {
       var _ = prepared.await(PREPARATION_MAX.toNanos(), TimeUnit.NANOSECONDS);
-      ControlResult answer = null;
-      if (request instanceof ControlRequest.MayMove && timeout.compareTo(TIMEOUT) > 0) {
-        // Most moves are answered at once, and a hung daemon is reported as by other commands.
-        answer = result.poll(1, TimeUnit.SECONDS);
-        if (answer == null
-            && send(socket, new ControlRequest.Ping(), TIMEOUT.minusSeconds(1))
-                instanceof ControlResult.Hung) {
-          requestThread.interrupt();
-          return Objects.requireNonNullElse(result.poll(), new ControlResult.Hung(TIMEOUT));
-        }
+      // A move may wait for checks, but a hung daemon is reported as soon as by other commands.
+      boolean mayWait = request instanceof ControlRequest.MayMove && timeout.compareTo(TIMEOUT) > 0;
+      ControlResult answer =
+          result.poll((mayWait ? PING_DELAY : timeout).toNanos(), TimeUnit.NANOSECONDS);
+      if (answer == null && mayWait) {
+        boolean hung =
+            send(socket, new ControlRequest.Ping(), TIMEOUT.minus(PING_DELAY))
+                instanceof ControlResult.Hung;
+        waited = hung ? TIMEOUT : timeout;
+        answer = result.poll(hung ? 0 : timeout.minus(PING_DELAY).toNanos(), TimeUnit.NANOSECONDS);
       }
-      answer = answer == null ? result.poll(timeout.toNanos(), TimeUnit.NANOSECONDS) : answer;
       if (answer != null) {
         return answer;
       }
@@ -102,7 +104,7 @@ public final class ControlClient {
       Thread.currentThread().interrupt();
     }
     requestThread.interrupt(); // Closes the channel.
-    return new ControlResult.Hung(timeout);
+    return new ControlResult.Hung(waited);
   }
 
   private static ControlResult sendAndReadResponse(
