@@ -174,7 +174,10 @@ class DatabaseFaultsIT {
       count++;
     }
 
-    /** Waits for a commit through the virtual IP; the status must not stay OK without one. */
+    /**
+     * Waits until the application works through the virtual IP; the status must not stay OK until
+     * then.
+     */
     private void awaitService(Duration limit, BooleanSupplier excused) {
       long since = System.nanoTime();
       AtomicLong lastWarning = new AtomicLong(since);
@@ -185,8 +188,7 @@ class DatabaseFaultsIT {
           () -> {
             long now = System.nanoTime();
             boolean ok = status.read().ok();
-            if (client.sentSince(since).stream()
-                .anyMatch(it -> it.address().equals(DatabaseLab.VIP))) {
+            if (worksSince(since)) {
               return true;
             }
             if (!ok) {
@@ -194,9 +196,15 @@ class DatabaseFaultsIT {
             }
             assertTrue(
                 now - lastWarning.get() < FALSE_OK_MAX.toNanos(),
-                () -> "the status is OK, but no commit succeeds\n" + diagnostics());
+                () -> "the status is OK, but the application does not work\n" + diagnostics());
             return !ok && excused.getAsBoolean();
           });
+    }
+
+    /** A row needs only the disk of the log until the next checkpoint, but a table needs both. */
+    private boolean worksSince(long nanos) {
+      return client.sentSince(nanos).stream().anyMatch(it -> it.address().equals(DatabaseLab.VIP))
+          && cluster.sql(DatabaseLab.VIP, "create temporary table probe ()").exit() == 0;
     }
 
     private boolean areAllNamedNodesBlocked() {
