@@ -302,6 +302,12 @@ public final class ConfigConsistency {
         && !anyLivePeerMatches(peer -> !hasIdenticalFiles(peer));
   }
 
+  /** Whether a live peer with another haresources runs and keeps a resource of this line. */
+  public boolean isKeptByPeer(Group line) {
+    return anyLivePeerMatches(peer ->
+        hasDifferentHaresources(peer) && !resourcesAlsoActiveOn(peer, line.resources()).isEmpty());
+  }
+
   /** Whether a live peer reports that it may run the group. */
   public boolean mayBeRunningOnPeer(GroupName group) {
     return anyLivePeerMatches(peer ->

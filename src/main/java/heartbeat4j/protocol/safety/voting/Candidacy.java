@@ -656,6 +656,8 @@ public final class Candidacy {
         };
     return mayOwn
         && !bundle().isNodeExcludedFromGroup(electorate.self(), group)
+        && bundle().groups().stream()
+            .noneMatch(it -> it.name().equals(group) && voting.consistency().isKeptByPeer(it))
         && voting.adminRules().restrictTargetState(group, TargetState.WANTED) == TargetState.WANTED;
   }
 
