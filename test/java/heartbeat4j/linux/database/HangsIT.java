@@ -14,11 +14,13 @@ import heartbeat4j.linux.database.server.DiskProbe;
 import heartbeat4j.protocol.replication.model.DatabaseState;
 import heartbeat4j.protocol.replication.model.DatabaseState.Activity;
 import heartbeat4j.protocol.replication.model.DatabaseState.Data;
+import heartbeat4j.protocol.replication.model.DriverOperation;
 import heartbeat4j.protocol.replication.model.DriverOperation.Kill;
 import heartbeat4j.protocol.replication.model.DriverOperation.Outcome;
 import heartbeat4j.protocol.replication.model.DriverOperation.Promote;
 import heartbeat4j.protocol.replication.model.DriverOperation.Start;
 import heartbeat4j.protocol.replication.model.DriverOperation.Stop;
+import heartbeat4j.protocol.replication.model.Requirement;
 import heartbeat4j.protocol.replication.model.UnmetCondition;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -84,6 +86,15 @@ class HangsIT extends ServerPair {
     assertFalse(Files.exists(bob.data.resolve("promote")));
     awaitTrue("it starts", () -> bob.run(new Start()) instanceof Outcome.Done);
     bob.await(DatabaseState::streaming);
+  }
+
+  @Test
+  void preparationOfAPromotionFailsIfOnlyTheDiskOfTheLogHangs() throws IOException {
+    bob.copyAndFollow(alice);
+    moveToDisk(bob, bob.data.resolve("pg_wal"));
+    shell("fsfreeze --freeze " + disk());
+
+    bob.failure(new DriverOperation.PreparePromotion(Requirement.NOBODY));
   }
 
   @Test

@@ -33,6 +33,7 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
@@ -219,8 +220,13 @@ final class PostgresqlDriver implements DatabaseDriver {
         }
         control.reload(cluster);
       }
-      case DriverOperation.PreparePromotion prepare ->
-          promotionOf(cluster).prepare(prepare.requirement(), monitor);
+      case DriverOperation.PreparePromotion prepare -> {
+        // The preparation's own writes do not reach a separate disk of the log.
+        if (Files.isSymbolicLink(cluster.walDirectory())) {
+          disk.awaitWrites();
+        }
+        promotionOf(cluster).prepare(prepare.requirement(), monitor);
+      }
       case DriverOperation.Start _ -> control.start(cluster);
       case DriverOperation.Stop _ -> {
         // Before the shutdown, this delays no client.
