@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -153,6 +154,19 @@ class HazardsTest {
     assertEquals("pager", configuration.respawnedPrograms().getFirst().user());
     assertEquals(List.of("pagers"), configuration.apiauth().get("ping").groups());
     assertEquals(List.of("joe"), configuration.apiauth().get("ping").users());
+  }
+
+  @Test
+  void acknowledgementOfAScriptCoversASecondDisk() {
+    String second = "Filesystem::/dev/sdc1::/books::ext4";
+
+    Policy policy =
+        accept("exclusive Filesystem yes", "primary " + DISK + " " + second)
+            .configuration()
+            .policy();
+
+    assertEquals(
+        Map.of("/dev/sdb1", true, "/dev/sdc1", true), policy.fencing().exclusivity().declared());
   }
 
   @Test

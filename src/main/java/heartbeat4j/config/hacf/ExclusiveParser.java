@@ -42,7 +42,21 @@ public final class ExclusiveParser {
 
   public void resolve(HealthTargets targets, List<Group> groups, HostFacts host) {
     for (Line line : lines) {
-      targets.resolveOrReport(line.place, line.name).ifPresent(it -> declare(line, it));
+      List<Resource> ofScript =
+          groups.stream()
+              .flatMap(it -> it.resources().stream())
+              .filter(it -> it.script().equals(line.name))
+              .toList();
+      // A line that only acknowledges disks stays valid when another disk is added.
+      if (line.exclusive
+          && ofScript.size() > 1
+          && ofScript.stream().allMatch(ResourceIdentity::needsFencing)) {
+        ofScript.forEach(it -> declare(line, it));
+      } else {
+        targets
+            .resolveOrReport(line.place, line.name)
+            .ifPresent(it -> declare(line, resourceOf(it)));
+      }
     }
     groups.stream()
         .flatMap(it -> it.resources().stream())
@@ -51,9 +65,11 @@ public final class ExclusiveParser {
   }
 
   /** A group has the name of its first resource, which is then meant. */
-  private void declare(Line line, HealthTargets.Target target) {
-    Resource first = target.group().resources().getFirst();
-    Resource resource = target.resource().orElse(first);
+  private static Resource resourceOf(HealthTargets.Target target) {
+    return target.resource().orElse(target.group().resources().getFirst());
+  }
+
+  private void declare(Line line, Resource resource) {
     ResourceIdentity identity = ResourceIdentity.of(resource);
     String name = ConfigText.printable(line.name);
     if (!ResourceIdentity.isDependency(resource)) {
