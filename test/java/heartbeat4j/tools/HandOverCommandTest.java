@@ -51,8 +51,11 @@ class HandOverCommandTest {
 
       assertEquals(
           List.of(
+              new ControlRequest.Ping(),
               new ControlRequest.Standby(ResourceScope.ALL),
+              new ControlRequest.Ping(),
               new ControlRequest.Standby(ResourceScope.LOCAL),
+              new ControlRequest.Ping(),
               new ControlRequest.Standby(ResourceScope.FAILBACK)),
           daemon.requests);
     }
@@ -66,7 +69,7 @@ class HandOverCommandTest {
     try (FakeDaemon daemon = FakeDaemon.answering(socket(), ControlAnswer.Ok.of("taking"))) {
       assertEquals(0, takeover("foreign"));
 
-      assertEquals(List.of(new ControlRequest.Takeover(ResourceScope.FOREIGN)), daemon.requests);
+      assertEquals(List.of(new ControlRequest.Ping(), new ControlRequest.Takeover(ResourceScope.FOREIGN)), daemon.requests);
     }
     assertEquals("", out.text() + err.text());
   }
@@ -102,24 +105,10 @@ class HandOverCommandTest {
   }
 
   @Test
-  void daemonThatAnswersPingsMayTakeItsTimeForTheRequest() throws IOException {
-    CompletableFuture<ControlAnswer> pinged = new CompletableFuture<>();
-    ControlHandler handler =
-        (request, reply) -> {
-          if (request instanceof ControlRequest.Ping) {
-            pinged.complete(ControlAnswer.Ok.of());
-          }
-          var _ = pinged.thenAccept(reply);
-        };
-    try (var _ = FakeDaemon.open(socket(), handler)) {
-      assertEquals(0, takeover());
-    }
-  }
-
-  @Test
   void hungDaemonIsReported() throws IOException {
-    try (FakeDaemon _ = FakeDaemon.hung(socket())) {
+    try (FakeDaemon daemon = FakeDaemon.hung(socket())) {
       assertEquals(12, takeover());
+      assertEquals(List.of(new ControlRequest.Ping()), daemon.requests);
     }
     assertTrue(err.text().contains("did not respond within 5 s"), err.text());
   }

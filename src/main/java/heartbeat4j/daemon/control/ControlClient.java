@@ -37,9 +37,6 @@ public final class ControlClient {
   /** The status grows with nodes and groups; a longer response fails the request. */
   private static final int RESPONSE_CHARS_MAX = 16 * 1024 * 1024;
 
-  /** Most moves are answered before this time, and then need no second request. */
-  private static final Duration PING_DELAY = Duration.ofSeconds(1);
-
   private ControlClient() {}
 
   /** The endpoint of the daemon or observer that listens on this socket. */
@@ -49,8 +46,8 @@ public final class ControlClient {
 
   /** Waits for the request's own timeout; the daemon then no longer begins the request. */
   public static ControlResult send(Path socket, ControlRequest request) {
-    // A reload may take long, but a hung daemon is reported as soon as by other commands.
-    if (request instanceof ControlRequest.Reload
+    // A reload or a move may take long, but a hung daemon is reported as soon as by other commands.
+    if ((request instanceof ControlRequest.Reload || request instanceof ControlRequest.MayMove)
         && send(socket, new ControlRequest.Ping()) instanceof ControlResult.Hung hung) {
       return hung;
     }
@@ -83,20 +80,9 @@ public final class ControlClient {
                 prepared.countDown();
               }
             });
-    Duration waited = timeout;
     try {
       var _ = prepared.await(PREPARATION_MAX.toNanos(), TimeUnit.NANOSECONDS);
-      // A move may wait for checks, but a hung daemon is reported as soon as by other commands.
-      boolean mayWait = request instanceof ControlRequest.MayMove && timeout.compareTo(TIMEOUT) > 0;
-      ControlResult answer =
-          result.poll((mayWait ? PING_DELAY : timeout).toNanos(), TimeUnit.NANOSECONDS);
-      if (answer == null && mayWait) {
-        boolean hung =
-            send(socket, new ControlRequest.Ping(), TIMEOUT.minus(PING_DELAY))
-                instanceof ControlResult.Hung;
-        waited = hung ? TIMEOUT : timeout;
-        answer = result.poll(hung ? 0 : timeout.minus(PING_DELAY).toNanos(), TimeUnit.NANOSECONDS);
-      }
+      ControlResult answer = result.poll(timeout.toNanos(), TimeUnit.NANOSECONDS);
       if (answer != null) {
         return answer;
       }
@@ -104,7 +90,7 @@ public final class ControlClient {
       Thread.currentThread().interrupt();
     }
     requestThread.interrupt(); // Closes the channel.
-    return new ControlResult.Hung(waited);
+    return new ControlResult.Hung(timeout);
   }
 
   private static ControlResult sendAndReadResponse(
