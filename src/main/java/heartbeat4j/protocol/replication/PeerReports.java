@@ -163,9 +163,7 @@ final class PeerReports {
   }
 
   boolean runsAsPrimary(NodeName member) {
-    return reports(member, ServerCondition.PRIMARY)
-        || reports(member, ServerCondition.PRIMARY_UNPROTECTED)
-        || reports(member, ServerCondition.COMMITS_WAITING);
+    return conditionOf(member).filter(ServerCondition::isPrimary).isPresent();
   }
 
   SortedMap<NodeName, ReplicationMessage.Report> all() {

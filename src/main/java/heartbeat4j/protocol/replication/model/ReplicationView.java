@@ -39,21 +39,9 @@ public record ReplicationView(
     Map<NodeName, String> servers = new TreeMap<>();
     reports.forEach((node, report) -> {
       boolean current =
-          switch (report.condition()) {
-            case STREAMING -> true;
-            case PRIMARY, PRIMARY_UNPROTECTED, COMMITS_WAITING ->
-                record.filter(it -> it.primary().equals(node)).isPresent();
-            case WITNESS,
-                UNKNOWN,
-                STOPPED,
-                BUSY,
-                UNRESPONSIVE,
-                NOT_STREAMING,
-                REWINDING,
-                COPYING,
-                NEEDS_COPY ->
-                false;
-          };
+          report.condition().isPrimary()
+              ? record.filter(it -> it.primary().equals(node)).isPresent()
+              : report.condition() == ServerCondition.STREAMING;
       if (current && !node.equals(settings.self()) && !report.address().isEmpty()) {
         servers.put(node, report.address());
       }

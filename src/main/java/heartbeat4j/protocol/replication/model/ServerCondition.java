@@ -22,5 +22,9 @@ public enum ServerCondition {
   REWINDING,
   COPYING,
   /** Its data is missing, foreign, outdated, damaged or diverged, and no rule will repair that. */
-  NEEDS_COPY
+  NEEDS_COPY;
+
+  public boolean isPrimary() {
+    return this == PRIMARY || this == PRIMARY_UNPROTECTED || this == COMMITS_WAITING;
+  }
 }
