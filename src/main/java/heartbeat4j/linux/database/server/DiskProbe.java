@@ -7,8 +7,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * Times a durable write on the disks of the data and of the log, in the background. A disk stalls
@@ -25,14 +28,14 @@ public final class DiskProbe {
   private volatile Optional<PostgresqlCluster> cluster = Optional.empty();
   private volatile Object serverProgress = "";
 
-  /** The directory of the outstanding write, and its device number once that is known. */
-  private volatile Optional<Path> directory = Optional.empty();
-
-  private volatile long device;
+  private volatile Optional<Write> outstanding = Optional.empty();
   private Optional<Thread> worker = Optional.empty();
   private long startedAt = System.nanoTime() - INTERVAL.toNanos();
   private long progressAt;
   private Optional<Object> progress = Optional.empty();
+
+  /** The number of the device is 0 until it is known. */
+  private record Write(Path directory, long device) {}
 
   /** The file has the format of /proc/diskstats. */
   public DiskProbe(Path statistics) {
@@ -53,48 +56,43 @@ public final class DiskProbe {
       startedAt = System.nanoTime();
       progressAt = startedAt;
       progress = Optional.empty();
-      worker = cluster.flatMap(it -> Threads.tryStart("database disks", () -> write(it)));
+      Runnable work = () -> write(it -> outstanding = it);
+      worker = cluster.flatMap(_ -> Threads.tryStart("database disks", work));
     }
   }
 
+  /** Makes the same writes on the caller's thread, which thus hangs as long as a disk does. */
+  public void awaitWrites() {
+    write(_ -> {});
+  }
+
   /** It changes only the time of a directory, which no backup, restore or inspection minds. */
-  private void write(PostgresqlCluster current) {
-    device = 0;
+  private void write(Consumer<Optional<Write>> report) {
     try {
+      PostgresqlCluster current = cluster.orElseThrow(IOException::new);
+      Set<Long> devices = new HashSet<>();
       for (String name : DIRECTORIES) {
         Path path = current.dataDirectory().resolve(name);
-        directory = Optional.of(path);
-        long previous = device;
-        device = 0;
-        device = (Long) Files.getAttribute(path, "unix:dev");
-        if (device != previous) {
+        report.accept(Optional.of(new Write(path, 0)));
+        long device = (Long) Files.getAttribute(path, "unix:dev");
+        if (devices.add(device)) {
+          report.accept(Optional.of(new Write(path, device)));
           current.files().touch(path);
         }
       }
     } catch (IOException _) {
       // A disk that fails a write does not hang, and the server exits at its own next write.
     } finally {
-      directory = Optional.empty();
-    }
-  }
-
-  /** Makes the same writes on the caller's thread, which thus hangs as long as a disk does. */
-  public void awaitWrites() {
-    try {
-      for (String name : DIRECTORIES) {
-        PostgresqlCluster current = cluster.orElseThrow(IOException::new);
-        current.files().touch(current.dataDirectory().resolve(name));
-      }
-    } catch (IOException _) {
-      // The other checks report data that is missing or cannot be written.
+      report.accept(Optional.empty());
     }
   }
 
   public synchronized boolean hasStalledFor(Duration time) {
-    if (directory.isEmpty()) {
+    Optional<Write> write = outstanding;
+    if (write.isEmpty()) {
       return false;
     }
-    Object current = countWrites().orElse(serverProgress);
+    Object current = countWrites(write.get().device).orElse(serverProgress);
     if (progress.filter(it -> !it.equals(current)).isPresent()) {
       progressAt = System.nanoTime();
     }
@@ -103,7 +101,7 @@ public final class DiskProbe {
   }
 
   /** A line has the major and minor number, and the written sectors in its tenth field. */
-  private Optional<Object> countWrites() {
+  private Optional<Object> countWrites(long device) {
     String major = Long.toString((device >> 8) & 0xfff);
     String minor = Long.toString((device & 0xff) | ((device >> 12) & 0xfff00));
     try {
@@ -121,6 +119,6 @@ public final class DiskProbe {
 
   public String describeStall() {
     return "a write to %s does not return"
-        .formatted(directory.map(Path::getParent).orElse(Path.of("its disk")));
+        .formatted(outstanding.map(it -> it.directory.getParent()).orElse(Path.of("its disk")));
   }
 }
