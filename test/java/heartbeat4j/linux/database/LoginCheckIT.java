@@ -66,6 +66,16 @@ class LoginCheckIT extends ServerPair {
   }
 
   @Test
+  void rulesWithoutTheAddressOfANodeCallForTheSetup() throws IOException {
+    Files.writeString(
+        bob.cluster().rulesFile(), "local all all peer\nhost replication all ::1/128 md5\n");
+    reload(bob);
+    awaitTrue("it refuses", () -> tryLogin(alice, bob).isPresent());
+
+    assertContains("ha replica init", awaitUnmet(alice, bob, Kind.LOGIN_FAILED).remedy().text());
+  }
+
+  @Test
   void primaryThatRefusesPreventsAMoveButAnUnreachableOneDoesNot() throws IOException {
     alice.sql("ALTER ROLE heartbeat_replication PASSWORD 'rotated'");
     assertContains("password", awaitUnmet(bob, alice, Kind.MOVE_LOSES_REPLICA).cause());

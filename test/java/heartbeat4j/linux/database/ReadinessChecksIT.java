@@ -370,14 +370,6 @@ class ReadinessChecksIT extends ServerPair {
         () -> differences().contains(ServerReadiness.Aspect.SESSION_SETTINGS));
   }
 
-  @Test
-  void nodeThatItsOwnRulesDoNotAdmitHasNotBeenSetUp() throws IOException {
-    Files.writeString(rulesOf(bob), "local all all peer\nhost replication all ::1/128 md5\n");
-
-    assertContains(
-        "ha replica init", awaitUnmet(bob, UnmetCondition.Kind.NOT_SET_UP).remedy().text());
-  }
-
   private List<ServerReadiness.Aspect> differences() throws IOException {
     return bob.inspect().readiness().differencesFrom(alice.inspect().readiness());
   }

@@ -19,9 +19,7 @@ record ReplicaAddition(
     ReplicaSteps steps = inspect();
     List<String> failures = tryLogins(steps);
     failures.forEach(coordinator::print);
-    if (failures.isEmpty()
-        && steps.newcomers().isEmpty()
-        && steps.all().stream().allMatch(it -> admitsAll(it, steps))) {
+    if (failures.isEmpty() && steps.newcomers().isEmpty()) {
       coordinator.print(
           "Nothing to do: %s is set up on %s; ha replica shows its state"
               .formatted(resource, String.join(", ", steps.names())));
@@ -105,9 +103,5 @@ record ReplicaAddition(
       }
       coordinator.pause();
     }
-  }
-
-  private static boolean admitsAll(DataNode node, ReplicaSteps steps) {
-    return steps.all().stream().allMatch(it -> ReplicaSettings.admits(node.server(), it.address()));
   }
 }

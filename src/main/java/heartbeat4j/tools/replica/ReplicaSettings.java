@@ -70,17 +70,6 @@ record ReplicaSettings(Server primary, Server replica) {
     };
   }
 
-  /** Whether the server has the driver's access rule for this address. */
-  static boolean admits(Server server, String address) {
-    return server
-        .settings()
-        .getOrDefault(SharedFiles.RULES, NodeFile.MISSING)
-        .text()
-        .lines()
-        .anyMatch(
-            it -> it.matches("[^#]* %s \\Q%s/\\E.*".formatted(PostgresqlSetup.ROLE, address)));
-  }
-
   /** The absolute paths without which the replica's server would not start. */
   List<String> requiredPaths() {
     Map<String, String> values = futureValues();

@@ -67,9 +67,8 @@ public record HostChecks(PostgresqlCluster cluster, NodeName self) {
         "ha replica apply --restart postgresql::" + instance);
   }
 
-  static UnmetCondition notSetUp(PostgresqlInstance instance, String cause) {
-    var remedy = new NextStep("run", "ha replica init postgresql::" + instance);
-    return new UnmetCondition(UnmetCondition.Kind.NOT_SET_UP, cause, remedy);
+  static NextStep adviseInit(PostgresqlInstance instance) {
+    return new NextStep("run", "ha replica init postgresql::" + instance);
   }
 
   /** Cheap enough for each inspection. */
@@ -77,7 +76,8 @@ public record HostChecks(PostgresqlCluster cluster, NodeName self) {
     PostgresqlInstance instance = cluster.instance();
     List<UnmetCondition> unmet = new ArrayList<>();
     if (!PathStamp.exists(instance.passwordFile())) {
-      unmet.add(notSetUp(instance, instance.passwordFile() + " is missing"));
+      String cause = instance.passwordFile() + " is missing";
+      unmet.add(new UnmetCondition(Kind.NOT_SET_UP, cause, adviseInit(instance)));
     }
     boolean replaced = postmaster.isPresent() && postmaster.get().process().runsDeletedProgram();
     if (replaced) {

@@ -128,7 +128,7 @@ public final class LoginCheck {
         neededByMove ? Kind.MOVE_LOSES_REPLICA : Kind.LOGIN_FAILED,
         "login to " + node + ": " + failure.cause,
         failure.refused
-            ? new NextStep("run", "ha replica init postgresql::" + instance)
+            ? HostChecks.adviseInit(instance)
             : new NextStep(
                 "check that %s listens on %s, and that no firewall blocks it"
                     .formatted(node, address)));

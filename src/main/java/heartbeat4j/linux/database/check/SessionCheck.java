@@ -69,11 +69,6 @@ public record SessionCheck(
           SELECT 'rule', coalesce(to_jsonb(m) ->> 'file_name', current_setting('ident_file'))
             || ' line ' || line_number || ': ' || error
           FROM pg_ident_file_mappings m WHERE error IS NOT NULL LIMIT 1;
-          SELECT 'admitted', host(own) FROM (SELECT NULLIF('%s', '')::inet AS own) node
-          WHERE own IS NOT NULL AND NOT EXISTS (SELECT FROM pg_hba_file_rules
-            WHERE type <> 'local' AND 'replication' = ANY (database) AND auth_method <> 'reject'
-              AND CASE WHEN netmask IS NULL THEN true WHEN family(netmask::inet) = family(own)
-                THEN address::inet & netmask::inet = own & netmask::inet END);
           SELECT 'RULES', sha256(textsend(array_agg((type, database, user_name, address, netmask,
             auth_method, options))::text)) FROM pg_hba_file_rules WHERE type IS NOT NULL;
           SELECT 'RULES', sha256(textsend(array_agg((map_name, sys_name, pg_username))::text))
@@ -124,7 +119,7 @@ public record SessionCheck(
   public Findings run() throws IOException {
     String address = members.host().orElse("").replaceFirst("%.*", "");
     String query =
-        QUERY.formatted(address, SearchPaths.lacksLibrary("library", "places", "libdir"))
+        QUERY.formatted(SearchPaths.lacksLibrary("library", "places", "libdir"))
             + SettingConflicts.WITH_MEMORY
             + SettingConflicts.WITH_DATA
             + SettingConflicts.WITH_REPLICATION.formatted(address)
@@ -207,11 +202,6 @@ public record SessionCheck(
               "%s line %s refuses the replicas".formatted(cluster.rulesFile(), row.get(1)),
               "move that rule behind the managed block; if it is in that block, turn ssl on, or"
                   + " remove your hostssl and hostnossl rules"));
-    }
-    for (List<String> row : select(rows, "admitted")) {
-      unmet.add(
-          HostChecks.notSetUp(
-              cluster.instance(), "pg_hba.conf does not admit its address " + row.get(1)));
     }
     select(rows, UnreplicatedObjects.ROW)
         .forEach(
