@@ -19,7 +19,7 @@ import java.util.concurrent.TimeoutException;
  * for. An abandoned call is interrupted, so it completes at most the system call in which it is
  * stuck. Later calls fail until then, because that system call could undo their work.
  */
-final class LimitedCalls {
+public final class LimitedCalls {
   /** A call that does not need the hanging disk ends within this time. */
   private static final Duration GRACE = Duration.ofSeconds(3);
 
@@ -30,7 +30,7 @@ final class LimitedCalls {
    *
    * @param diskStall it is abandoned earlier once a disk has made no progress for this long
    */
-  record Limit(Duration total, Duration diskStall) {
+  public record Limit(Duration total, Duration diskStall) {
     static Limit ofSeconds(long total) {
       return new Limit(Duration.ofSeconds(total), DiskProbe.HANG_TIME);
     }
@@ -41,7 +41,7 @@ final class LimitedCalls {
   private final Semaphore idle = new Semaphore(1, /* fair= */ true);
   private volatile boolean stuck;
 
-  LimitedCalls(String name, DiskProbe disk) {
+  public LimitedCalls(String name, DiskProbe disk) {
     this.disk = disk;
     this.worker = Threads.serial(name).withIdleTimeout(Duration.ofMinutes(1));
   }
@@ -50,7 +50,7 @@ final class LimitedCalls {
     return idle.availablePermits() > 0;
   }
 
-  <T> T call(Limit limit, Callable<T> work) throws IOException, TimeoutException {
+  public <T> T call(Limit limit, Callable<T> work) throws IOException, TimeoutException {
     long start = System.nanoTime();
     FutureTask<T> task = new FutureTask<>(work);
     try {

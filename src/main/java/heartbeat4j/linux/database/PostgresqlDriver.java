@@ -54,7 +54,7 @@ final class PostgresqlDriver implements DatabaseDriver {
       new Limit(Duration.ofDays(365), Duration.ofMinutes(10));
 
   private final PostgresqlInstance instance;
-  private final DiskProbe disk = new DiskProbe(Path.of("/proc/diskstats"));
+  private final DiskProbe disk = new DiskProbe(DiskProbe.STATISTICS);
   private final LimitedCalls inspections = new LimitedCalls("database inspector", disk);
   private final LimitedCalls operations = new LimitedCalls("database operator", disk);
   private final LimitedCalls checkpoints = new LimitedCalls("database checkpointer", disk);

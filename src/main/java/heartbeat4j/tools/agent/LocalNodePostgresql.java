@@ -36,13 +36,10 @@ public final class LocalNodePostgresql implements NodePostgresql, Closeable {
   private final HaCommands commands;
   private final Map<String, DatabaseDriver> drivers = new HashMap<>();
   private final Map<String, Copy> copies = new HashMap<>();
+  private final DatabaseSteps steps = new DatabaseSteps(DatabaseSteps.LIMIT);
 
   /** A copy in the background. Its size is estimated from the free space of its file system. */
   private record Copy(File parent, long freeBytesBefore, CompletableFuture<String> result) {}
-
-  private interface Step<T> {
-    T run(PostgresqlSetup setup) throws IOException;
-  }
 
   public LocalNodePostgresql(RuntimePaths paths, HaCommands commands) {
     this.paths = paths;
@@ -51,7 +48,7 @@ public final class LocalNodePostgresql implements NodePostgresql, Closeable {
 
   @Override
   public Server inspectServer(String database) {
-    PostgresqlSetup.Facts facts = perform(database, PostgresqlSetup::facts);
+    PostgresqlSetup.Facts facts = steps.call(database, setupOf(database)::facts);
     Optional<String> upstream =
         facts.running() && facts.data() == DatabaseState.Data.REPLICA
             ? Optional.of(stateOf(database))
@@ -61,20 +58,16 @@ public final class LocalNodePostgresql implements NodePostgresql, Closeable {
     return new Server(
         facts,
         System.getProperty("os.arch"),
-        facts.data() != DatabaseState.Data.NONE && perform(database, PostgresqlSetup::hasUserData),
+        facts.data() != DatabaseState.Data.NONE && steps.call(database, setupOf(database)::hasUserData),
         clusterOf(paths, database).host(),
         facts.configured()
-            ? toNodeFiles(perform(database, PostgresqlSetup::readConfigFiles))
+            ? toNodeFiles(steps.call(database, setupOf(database)::readConfigFiles))
             : Map.of(),
         upstream);
   }
 
-  private static <T> T perform(String database, Step<T> step) {
-    try {
-      return step.run(PostgresqlSetup.of(instanceOf(database)));
-    } catch (IOException e) {
-      throw new NodeException(String.valueOf(e.getMessage()));
-    }
+  private static PostgresqlSetup setupOf(String database) {
+    return PostgresqlSetup.of(instanceOf(database));
   }
 
   static String instanceOf(String database) {
@@ -82,7 +75,7 @@ public final class LocalNodePostgresql implements NodePostgresql, Closeable {
   }
 
   private DatabaseState stateOf(String database) {
-    return perform(database, _ -> driverOf(database).inspect(clusterOf(paths, database)));
+    return steps.call(database, () -> driverOf(database).inspect(clusterOf(paths, database)));
   }
 
   private DatabaseDriver driverOf(String database) {
@@ -142,55 +135,36 @@ public final class LocalNodePostgresql implements NodePostgresql, Closeable {
 
   @Override
   public Optional<String> readPassword(String database) {
-    return perform(database, PostgresqlSetup::readPassword);
+    return steps.call(database, setupOf(database)::readPassword);
   }
 
   @Override
   public void writeSettings(String database, Map<String, NodeFile> files) {
-    perform(
-        database,
-        setup -> {
-          for (Map.Entry<String, NodeFile> file : files.entrySet()) {
-            setup.writeConfigFile(file.getKey(), file.getValue().text(), file.getValue().mode());
-          }
-          return setup;
-        });
+    PostgresqlSetup setup = setupOf(database);
+    files.forEach((name, file) ->
+        steps.run(database, () -> setup.writeConfigFile(name, file.text(), file.mode())));
   }
 
   @Override
   public void prepareHost(
       String database, List<String> addresses, long timeoutMillis, String password) {
-    perform(
-        database,
-        setup -> {
-          setup.prepareHost(addresses, Duration.ofMillis(timeoutMillis), password);
-          return setup;
-        });
+    Duration timeout = Duration.ofMillis(timeoutMillis);
+    steps.run(database, () -> setupOf(database).prepareHost(addresses, timeout, password));
   }
 
   @Override
   public void preparePrimary(String database) {
-    perform(
-        database,
-        setup -> {
-          setup.preparePrimary();
-          return setup;
-        });
+    steps.run(database, setupOf(database)::preparePrimary);
   }
 
   @Override
   public Optional<String> tryLogin(String database, String address) {
-    return perform(database, it -> it.tryLogin(address));
+    return steps.call(database, () -> setupOf(database).tryLogin(address));
   }
 
   @Override
   public void restoreRole(String database) {
-    perform(
-        database,
-        setup -> {
-          setup.restoreRole();
-          return setup;
-        });
+    steps.run(database, setupOf(database)::restoreRole);
   }
 
   @Override
@@ -237,7 +211,7 @@ public final class LocalNodePostgresql implements NodePostgresql, Closeable {
 
   private void startInBackground(String database, Supplier<String> work) {
     File parent =
-        new File(perform(database, PostgresqlSetup::facts).dataDirectory()).getParentFile();
+        new File(steps.call(database, setupOf(database)::facts).dataDirectory()).getParentFile();
     long freeBytes = parent.getUsableSpace();
     copies.put(
         database,

@@ -25,57 +25,35 @@ public final class LocalNodeSettings implements NodeSettings {
   private final RuntimePaths paths;
   private final HaCommands commands;
   private final Map<String, SettingsChange> changes = new HashMap<>();
-
-  private interface Step<T> {
-    T run(SettingsChange change) throws IOException;
-  }
-
-  private interface Action {
-    void run(SettingsChange change) throws IOException;
-  }
+  private final DatabaseSteps steps = new DatabaseSteps(DatabaseSteps.LIMIT);
 
   public LocalNodeSettings(RuntimePaths paths, HaCommands commands) {
     this.paths = paths;
     this.commands = commands;
   }
 
-  private void run(String database, Action action) {
-    var _ =
-        perform(
-            database,
-            change -> {
-              action.run(change);
-              return change;
-            });
-  }
-
-  private <T> T perform(String database, Step<T> step) {
-    try {
-      return step.run(
-          changes.computeIfAbsent(
-              LocalNodePostgresql.instanceOf(database),
-              it -> SettingsChange.of(it, LocalNodePostgresql.clusterOf(paths, database))));
-    } catch (IOException e) {
-      throw new NodeException(String.valueOf(e.getMessage()));
-    }
+  private SettingsChange changeOf(String database) {
+    return changes.computeIfAbsent(
+        LocalNodePostgresql.instanceOf(database),
+        it -> SettingsChange.of(it, LocalNodePostgresql.clusterOf(paths, database)));
   }
 
   @Override
   public Shared readShared(String database) {
     return new Shared(
-        LocalNodePostgresql.toNodeFiles(perform(database, SettingsChange::read)),
+        LocalNodePostgresql.toNodeFiles(steps.call(database, changeOf(database)::read)),
         LocalNodePostgresql.clusterOf(paths, database).host(),
-        perform(database, SettingsChange::acceptsSessions));
+        steps.call(database, changeOf(database)::acceptsSessions));
   }
 
   @Override
   public List<String> findErrors(String database) {
-    return perform(database, SettingsChange::findErrors);
+    return steps.call(database, changeOf(database)::findErrors);
   }
 
   @Override
   public void setUnfinished(String database, boolean unfinished) {
-    run(database, it -> it.setUnfinished(unfinished));
+    steps.run(database, () -> changeOf(database).setUnfinished(unfinished));
   }
 
   @Override
@@ -85,9 +63,9 @@ public final class LocalNodeSettings implements NodeSettings {
         wanted.put(
             name,
             Optional.of(new ConfigFile(file.text(), file.mode())).filter(_ -> file.exists())));
-    run(database, it -> it.install(wanted));
+    steps.run(database, () -> changeOf(database).install(wanted));
     if (managed.primaryRestarts()) {
-      run(database, SettingsChange::dropInheritedLimits);
+      steps.run(database, changeOf(database)::dropInheritedLimits);
     }
     writeManagedFiles(database, managed);
   }
@@ -95,23 +73,23 @@ public final class LocalNodeSettings implements NodeSettings {
   private void writeManagedFiles(String database, Managed managed) {
     PostgresqlSetup setup = PostgresqlSetup.of(LocalNodePostgresql.instanceOf(database));
     Duration timeout = Duration.ofMillis(managed.timeoutMillis());
-    run(database, _ -> setup.writeManagedFiles(managed.addresses(), timeout));
+    steps.run(database, () -> setup.writeManagedFiles(managed.addresses(), timeout));
   }
 
   @Override
   public void restoreShared(String database, Managed managed) {
-    run(database, SettingsChange::undo);
+    steps.run(database, changeOf(database)::undo);
     writeManagedFiles(database, managed);
   }
 
   @Override
   public List<String> reloadServer(String database) {
-    return perform(database, SettingsChange::reload);
+    return steps.call(database, changeOf(database)::reload);
   }
 
   @Override
   public Optional<String> findPendingRestart(String database) {
-    return perform(database, SettingsChange::findPendingRestart);
+    return steps.call(database, changeOf(database)::findPendingRestart);
   }
 
   @Override
@@ -121,7 +99,7 @@ public final class LocalNodeSettings implements NodeSettings {
     try {
       CompletableFuture<Void> restart =
           CompletableFuture.runAsync(
-              () -> run(database, SettingsChange::restart), Threads.threadPerTask("restart"));
+              () -> steps.run(database, changeOf(database)::restart), Threads.threadPerTask("restart"));
       maintenance.keepUntilEndOf(timeout -> hasEnded(restart, timeout));
     } finally {
       maintenance.end(() -> LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1)));

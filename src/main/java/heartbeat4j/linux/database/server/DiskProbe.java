@@ -20,6 +20,7 @@ import java.util.function.Consumer;
  */
 public final class DiskProbe {
   public static final Duration HANG_TIME = DatabaseState.DISK_HANG_TIME;
+  public static final Path STATISTICS = Path.of("/proc/diskstats");
   private static final Duration INTERVAL = Duration.ofSeconds(4);
 
   private static final List<String> DIRECTORIES = List.of("global", "pg_wal/archive_status");
@@ -37,7 +38,7 @@ public final class DiskProbe {
   /** The number of the device is 0 until it is known. */
   private record Write(Path directory, long device) {}
 
-  /** The file has the format of /proc/diskstats. */
+  /** The file has the format of {@link #STATISTICS}. */
   public DiskProbe(Path statistics) {
     this.statistics = statistics;
   }
