@@ -56,7 +56,7 @@ final class CatalogCheck {
 
   /**
    * Prints what is missing; a collation or dictionary that does not work causes an error. Since
-   * version 18, the server also searches its path for a function's library in $libdir.
+   * version 18, the server also searches its path for a function's library in $libdir, and has a path for extensions, in which an empty value stands for the default.
    */
   private static final String SCRIPT =
       """
@@ -66,18 +66,17 @@ final class CatalogCheck {
           FROM pg_proc WHERE prolang = 13 AND oid >= 16384) libraries
       WHERE LACKS_LIBRARY
       UNION ALL SELECT 'missing', 'the extension ' || extname FROM pg_extension
-      WHERE LACKS_EXTENSION
+      WHERE NOT EXISTS (SELECT FROM string_to_table(coalesce(
+          nullif(current_setting('extension_control_path', true), ''), '$system'), ':') place
+        WHERE NOT (pg_stat_file(CASE place WHEN '$system' THEN :'sharedir' ELSE place END
+          || '/extension/' || extname || '.control', true)).isdir)
       ORDER BY 2 DESC;
       SELECT format('SELECT ''a'' < ''b'' COLLATE %s', refobjid::regcollation) FROM pg_depend
       WHERE refclassid = 'pg_collation'::regclass
       UNION SELECT format('SELECT ts_lexize(%s, ''a'') IS NULL', oid) FROM pg_ts_dict
       WHERE oid >= 16384 AND dicttemplate < 16384 \\gexec
       """
-          .replace(
-              "LACKS_LIBRARY",
-              SearchPaths.lacksLibrary(
-                  "library", "current_setting('dynamic_library_path')", ":'libdir'"))
-          .replace("LACKS_EXTENSION", SearchPaths.lacksExtension("extname", ":'sharedir'"));
+          .replace("LACKS_LIBRARY", lacksLibrary("current_setting('dynamic_library_path')", ":'libdir'"));
 
   private static final String DIRECTORIES =
       """
@@ -99,6 +98,17 @@ final class CatalogCheck {
     CatalogFault fault() {
       return new CatalogFault(object.hashCode(), sentence.hashCode());
     }
+  }
+
+  /** An SQL condition for the column "library". A name with a slash is not searched in the path. */
+  static String lacksLibrary(String path, String libdir) {
+    return """
+    NOT EXISTS (SELECT FROM unnest('{.so,""}'::text[]) suffix,
+      (SELECT place || '/' || library FROM string_to_table(%s, ':') place WHERE library !~ '/'
+        UNION ALL SELECT library) candidates(file)
+      WHERE NOT (pg_stat_file(replace(file, '$libdir', %s) || suffix, true)).isdir)
+    """
+        .formatted(path, libdir);
   }
 
   /** Makes the next evaluation scan the databases. */

@@ -13,6 +13,7 @@ import heartbeat4j.linux.database.server.DiskProbe;
 import heartbeat4j.linux.database.server.ServerPackage;
 import heartbeat4j.linux.database.settings.ListenAddresses;
 import heartbeat4j.linux.database.settings.ManagedSettings;
+import heartbeat4j.linux.database.settings.RecoveryCommands;
 import heartbeat4j.protocol.model.NextStep;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.replication.model.DatabaseState.Data;
@@ -139,7 +140,7 @@ public record HostChecks(PostgresqlCluster cluster, NodeName self) {
       if (own.file().endsWith(ManagedSettings.LIMITS)) {
         String instead = theirs.map(it -> it.value() + " in " + it.file()).orElse("the default");
         limits.add("%s is %s instead of %s".formatted(own.name(), own.value(), instead));
-      } else if (!theirs.equals(config.find(own.name())) && !own.name().endsWith("_command")) {
+      } else if (!theirs.equals(config.find(own.name())) && !own.file().endsWith(RecoveryCommands.FILE)) {
         theirs.ifPresent(it -> others.add(it.name() + " in " + it.file()));
       }
     }

@@ -119,7 +119,7 @@ public record SessionCheck(
   public Findings run() throws IOException {
     String address = members.host().orElse("").replaceFirst("%.*", "");
     String query =
-        QUERY.formatted(SearchPaths.lacksLibrary("library", "places", "libdir"))
+        QUERY.formatted(CatalogCheck.lacksLibrary("places", "libdir"))
             + SettingConflicts.WITH_MEMORY
             + SettingConflicts.WITH_DATA
             + SettingConflicts.WITH_REPLICATION.formatted(address)

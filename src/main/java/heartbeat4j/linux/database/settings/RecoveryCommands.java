@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * The server waits for them without a limit, and exits if one is killed.
  */
 public record RecoveryCommands(PostgresqlCluster cluster) {
-  static final String FILE = "zz-heartbeat-commands.conf";
+  public static final String FILE = "zz-heartbeat-commands.conf";
 
   private static final List<String> NAMES =
       List.of(
