@@ -98,6 +98,19 @@ class HangsIT extends ServerPair {
   }
 
   @Test
+  void hangingEditOfTheSettingsDoesNotHoldUpAnotherDatabase() throws IOException {
+    bob.copyAndFollow(alice);
+    moveToDisk(bob, bob.data);
+    for (PostgresqlNode node : List.of(alice, bob)) {
+      node.sql("ALTER SYSTEM SET synchronous_standby_names = ''");
+    }
+    shell("fsfreeze --freeze " + disk());
+    bob.failure(new DriverOperation.Require(Requirement.NOBODY));
+
+    alice.done(new DriverOperation.Require(Requirement.NOBODY));
+  }
+
+  @Test
   void stallOfADiskEndsWithEachWriteThatItsDeviceCompletes() throws IOException {
     moveToDisk(alice, alice.data.resolve("pg_wal"));
     Path statistics = directory.resolve("diskstats");

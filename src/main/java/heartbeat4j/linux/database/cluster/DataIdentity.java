@@ -2,10 +2,8 @@ package heartbeat4j.linux.database.cluster;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -19,9 +17,6 @@ public record DataIdentity(PostgresqlCluster cluster) {
   private static final String EXPLANATION =
       "# heartbeat recognises a restored data directory by this file. Do not delete it.\n";
   private static final Pattern TOKEN = Pattern.compile("(?m)^([0-9a-f-]{36}) ([0-9]{1,18})$");
-
-  /** Both an inspection and an operation can write the files. A disk may hang with its lock. */
-  private static final Map<PostgresqlInstance, Object> WRITING = new ConcurrentHashMap<>();
 
   private record Token(String node, long counter) {}
 
@@ -46,7 +41,8 @@ public record DataIdentity(PostgresqlCluster cluster) {
 
   /** Trusting the present directory makes all earlier copies of it outdated. */
   public void setTrusted(boolean trusted) throws IOException {
-    synchronized (WRITING.computeIfAbsent(cluster.instance(), _ -> new Object())) {
+    // Both an inspection and an operation can write the files.
+    synchronized (cluster.writeLock()) {
       Token last = read(expectedFile()).orElseGet(() -> new Token(UUID.randomUUID().toString(), 0));
       String text = EXPLANATION + (trusted ? last.node + " " + (last.counter + 1) + "\n" : "");
       cluster.write(tokenFile(), text, PostgresqlCluster.PRIVATE_MODE);

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * A configured cluster: its files, and the means to act as its owner.
@@ -60,6 +61,8 @@ public record PostgresqlCluster(
       $ENV{PATH} .= ':/usr/bin:/bin' if exists $ENV{PATH};
       exec { $ARGV[0] } @ARGV or die "$ARGV[0]: $!\\n";
       """;
+
+  private static final Map<PostgresqlInstance, Object> WRITE_LOCKS = new ConcurrentHashMap<>();
 
   private static final int NOBODY = 65534;
   private static final Duration SHOW_TIMEOUT = Duration.ofSeconds(20);
@@ -316,6 +319,11 @@ public record PostgresqlCluster(
     return (realPath.getFileName() + ".").startsWith(name + ".")
         && (owns(realPath.resolveSibling(name))
             || owns(realPath.resolveSibling(name + ".copying")));
+  }
+
+  /** Each cluster has its own, because a thread may hold it for as long as a disk hangs. */
+  public Object writeLock() {
+    return WRITE_LOCKS.computeIfAbsent(instance, _ -> new Object());
   }
 
   /** Replaces a file atomically and durably. Each character stands for one byte. */

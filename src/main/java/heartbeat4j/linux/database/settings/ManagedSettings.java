@@ -288,7 +288,7 @@ public final class ManagedSettings {
     }
     if (Postmaster.find(cluster).isPresent()) {
       // Closing any descriptor of a file ends its lock, so that is on a file which nobody reads.
-      synchronized (ManagedSettings.class) {
+      synchronized (cluster.writeLock()) {
         try (FileChannel lock = cluster.files().openLock(file.resolveSibling("postmaster.opts"));
             FileChannel channel = cluster.files().openLock(file)) {
           for (long start = System.nanoTime(); lock.tryLock() == null; ) {
