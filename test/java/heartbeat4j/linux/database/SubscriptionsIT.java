@@ -3,6 +3,7 @@ package heartbeat4j.linux.database;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.linux.database.cluster.ClusterProcesses;
 import heartbeat4j.linux.database.cluster.ProgramErrors;
 import heartbeat4j.protocol.replication.model.DatabaseState.Activity;
 import heartbeat4j.protocol.replication.model.DriverOperation;
@@ -29,6 +30,27 @@ class SubscriptionsIT extends ServerPair {
     alice.await(it -> !it.readiness().has(Kind.COMMITS_DO_NOT_WAIT));
 
     assertEquals("on on remote_apply", alice.sql(VALUES));
+  }
+
+  @Test
+  void subscriptionWhoseCreationHasWaitedForTheReplicaIsRaised() throws Exception {
+    alice.done(new DriverOperation.Require(Requirement.BLOCKED));
+    alice.await(
+        it -> it.primary().filter(p -> p.requirement().equals(Requirement.BLOCKED)).isPresent());
+    alice.sql("SET synchronous_commit = local; INSERT INTO rows VALUES (1)");
+    String create = "CREATE SUBSCRIPTION a CONNECTION '' PUBLICATION p WITH (connect = false)";
+    Process client = alice.client("psql", "-Xc", create).withoutOutput().start();
+    String waiting = " FROM pg_stat_activity WHERE wait_event = 'SyncRep'";
+    for (long start = System.nanoTime(); alice.sql("SELECT pid" + waiting).isEmpty(); ) {
+      assertTrue(client.isAlive() && ClusterProcesses.pause(start, PostgresqlNode.TIMEOUT));
+    }
+    alice.inspect();
+
+    alice.sql("SELECT pg_cancel_backend(pid)" + waiting);
+    assertTrue(client.waitFor(PostgresqlNode.TIMEOUT));
+
+    assertTrue(alice.inspect().readiness().has(Kind.COMMITS_DO_NOT_WAIT));
+    awaitTrue("the value is raised", () -> alice.sql(VALUES).equals("on"));
   }
 
   @Test

@@ -71,7 +71,8 @@ final class Subscriptions {
     boolean changed = row.isPresent() && !row.get().equals(found);
     found = row.orElse(found);
     if (found.getFirst().isEmpty()) {
-      clearAt = row.isPresent() ? now : List.of();
+      // A commit that waits becomes visible later, possibly without any further log.
+      clearAt = row.isPresent() && primary.waitingCommits() == 0 ? now : List.of();
       return Optional.empty();
     }
     if ((changed || System.nanoTime() - startedAt >= RETRY_INTERVAL.toNanos())
