@@ -5,13 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.daemon.control.ControlAnswer;
 import heartbeat4j.daemon.control.ControlClient;
-import heartbeat4j.daemon.control.ControlHandler;
 import heartbeat4j.daemon.control.ControlRequest;
 import heartbeat4j.daemon.control.ResourceScope;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -69,7 +67,9 @@ class HandOverCommandTest {
     try (FakeDaemon daemon = FakeDaemon.answering(socket(), ControlAnswer.Ok.of("taking"))) {
       assertEquals(0, takeover("foreign"));
 
-      assertEquals(List.of(new ControlRequest.Ping(), new ControlRequest.Takeover(ResourceScope.FOREIGN)), daemon.requests);
+      assertEquals(
+          List.of(new ControlRequest.Ping(), new ControlRequest.Takeover(ResourceScope.FOREIGN)),
+          daemon.requests);
     }
     assertEquals("", out.text() + err.text());
   }

@@ -17,7 +17,6 @@ import heartbeat4j.tools.remote.HaCommands;
 import heartbeat4j.tools.remote.NodeException;
 import java.io.Closeable;
 import java.io.File;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -58,7 +57,8 @@ public final class LocalNodePostgresql implements NodePostgresql, Closeable {
     return new Server(
         facts,
         System.getProperty("os.arch"),
-        facts.data() != DatabaseState.Data.NONE && steps.call(database, setupOf(database)::hasUserData),
+        facts.data() != DatabaseState.Data.NONE
+            && steps.call(database, setupOf(database)::hasUserData),
         clusterOf(paths, database).host(),
         facts.configured()
             ? toNodeFiles(steps.call(database, setupOf(database)::readConfigFiles))

@@ -7,7 +7,6 @@ import heartbeat4j.linux.database.setup.SettingsChange;
 import heartbeat4j.linux.threads.Threads;
 import heartbeat4j.tools.remote.HaCommands;
 import heartbeat4j.tools.remote.NodeException;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -99,7 +98,8 @@ public final class LocalNodeSettings implements NodeSettings {
     try {
       CompletableFuture<Void> restart =
           CompletableFuture.runAsync(
-              () -> steps.run(database, changeOf(database)::restart), Threads.threadPerTask("restart"));
+              () -> steps.run(database, changeOf(database)::restart),
+              Threads.threadPerTask("restart"));
       maintenance.keepUntilEndOf(timeout -> hasEnded(restart, timeout));
     } finally {
       maintenance.end(() -> LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1)));

@@ -2,7 +2,6 @@ package heartbeat4j.tools.replica;
 
 import heartbeat4j.linux.database.settings.ListenAddresses;
 import heartbeat4j.linux.database.settings.SharedFiles;
-import heartbeat4j.linux.database.setup.PostgresqlSetup;
 import heartbeat4j.tools.agent.NodeFile;
 import heartbeat4j.tools.agent.NodePostgresql.Server;
 import heartbeat4j.tools.agent.NodeSettings.Shared;

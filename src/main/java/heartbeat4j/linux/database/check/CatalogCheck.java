@@ -56,7 +56,8 @@ final class CatalogCheck {
 
   /**
    * Prints what is missing; a collation or dictionary that does not work causes an error. Since
-   * version 18, the server also searches its path for a function's library in $libdir, and has a path for extensions, in which an empty value stands for the default.
+   * version 18, the server also searches its path for a function's library in $libdir, and has a
+   * path for extensions, in which an empty value stands for the default.
    */
   private static final String SCRIPT =
       """
@@ -76,7 +77,9 @@ final class CatalogCheck {
       UNION SELECT format('SELECT ts_lexize(%s, ''a'') IS NULL', oid) FROM pg_ts_dict
       WHERE oid >= 16384 AND dicttemplate < 16384 \\gexec
       """
-          .replace("LACKS_LIBRARY", lacksLibrary("current_setting('dynamic_library_path')", ":'libdir'"));
+          .replace(
+              "LACKS_LIBRARY",
+              lacksLibrary("current_setting('dynamic_library_path')", ":'libdir'"));
 
   private static final String DIRECTORIES =
       """

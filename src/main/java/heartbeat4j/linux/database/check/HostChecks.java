@@ -140,7 +140,8 @@ public record HostChecks(PostgresqlCluster cluster, NodeName self) {
       if (own.file().endsWith(ManagedSettings.LIMITS)) {
         String instead = theirs.map(it -> it.value() + " in " + it.file()).orElse("the default");
         limits.add("%s is %s instead of %s".formatted(own.name(), own.value(), instead));
-      } else if (!theirs.equals(config.find(own.name())) && !own.file().endsWith(RecoveryCommands.FILE)) {
+      } else if (!theirs.equals(config.find(own.name()))
+          && !own.file().endsWith(RecoveryCommands.FILE)) {
         theirs.ifPresent(it -> others.add(it.name() + " in " + it.file()));
       }
     }
