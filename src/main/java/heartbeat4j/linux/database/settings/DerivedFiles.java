@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -27,13 +28,20 @@ public record DerivedFiles(PostgresqlCluster cluster) {
     Matcher timeout = TIMEOUT.matcher(cluster.read(file(ManagedSettings.GENERAL)).orElse(""));
     return PathStamp.exists(cluster.instance().passwordFile())
         && update(
-            AccessRules.addressesIn(cluster.read(cluster.rulesFile()).orElse("")),
+            AccessRules::addressesIn,
             Duration.ofMillis(timeout.find() ? Long.parseLong(timeout.group(1)) : 60_000));
   }
 
   /** Returns whether a file has changed. The server is not reloaded. */
   public boolean update(List<String> addresses, Duration timeout) throws IOException {
+    return update(_ -> addresses, timeout);
+  }
+
+  /** The addresses come from the text that is replaced, so that no concurrent setup is undone. */
+  private boolean update(Function<String, List<String>> findAddresses, Duration timeout)
+      throws IOException {
     cluster.config().requireComplete();
+    List<String> addresses = findAddresses.apply(cluster.read(cluster.rulesFile()).orElse(""));
     Map<String, String> defaults = findDefaults(cluster.config().operators(), addresses, timeout);
     Map<String, String> limits = findLimits();
     defaults.keySet().removeAll(limits.keySet());
@@ -47,6 +55,7 @@ public record DerivedFiles(PostgresqlCluster cluster) {
     changed |= settings.outrankOperator();
     Path rulesFile = cluster.rulesFile().toRealPath();
     String rules = cluster.read(rulesFile).orElse("");
+    addresses = findAddresses.apply(rules);
     boolean ssl = cluster.config().find("ssl").isPresent() && !cluster.config().isOff("ssl");
     AccessFile file = new AccessFile(cluster.files(), cluster.rulesFile());
     String wanted =
