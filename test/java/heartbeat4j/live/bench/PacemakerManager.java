@@ -4,7 +4,7 @@ import heartbeat4j.live.lab.Lab;
 import heartbeat4j.live.lab.LabHost;
 
 /**
- * Runs a {@link WebGroup} with Pacemaker and Corosync at their default timeouts.
+ * Runs a {@link WebGroup} with Pacemaker and Corosync at their default timeouts, or another group.
  *
  * <p>The group starts on the node that is not the designated controller (DC). This is Pacemaker's
  * best case: the loss of the owner needs no election.
@@ -20,6 +20,7 @@ final class PacemakerManager implements ClusterManager {
           cluster_name: bench
           crypto_cipher: aes256
           crypto_hash: sha256
+          %s
       }
       nodelist {
           node {
@@ -66,28 +67,38 @@ final class PacemakerManager implements ClusterManager {
         </rsc_defaults>
         <resources>
           <group id="%s">
-            <primitive id="address" class="ocf" provider="heartbeat" type="IPaddr2">
-              <instance_attributes id="address-parameters">
-                <nvpair id="ip" name="ip" value="%s"/>
-                <nvpair id="netmask" name="cidr_netmask" value="24"/>
-                <nvpair id="nic" name="nic" value="eth0"/>
-              </instance_attributes>
-              <operations><op id="address-op" name="monitor" interval="10s"/></operations>
-            </primitive>
-            <primitive id="files" class="ocf" provider="heartbeat" type="Filesystem">
-              <instance_attributes id="files-parameters">
-                <nvpair id="device" name="device" value="%s"/>
-                <nvpair id="directory" name="directory" value="%s"/>
-                <nvpair id="fstype" name="fstype" value="ext4"/>
-              </instance_attributes>
-              <operations><op id="files-op" name="monitor" interval="10s"/></operations>
-            </primitive>
-            <primitive id="service" class="lsb" type="%s">
-              <operations><op id="service-op" name="monitor" interval="10s"/></operations>
-            </primitive>
+            %s
           </group>
         </resources>
       </configuration>
+      """;
+
+  /** The resource of a virtual IP, which is the format's argument. */
+  static final String ADDRESS_RESOURCE =
+      """
+      <primitive id="address" class="ocf" provider="heartbeat" type="IPaddr2">
+        <instance_attributes id="address-parameters">
+          <nvpair id="ip" name="ip" value="%s"/>
+          <nvpair id="netmask" name="cidr_netmask" value="24"/>
+          <nvpair id="nic" name="nic" value="eth0"/>
+        </instance_attributes>
+        <operations><op id="address-op" name="monitor" interval="10s"/></operations>
+      </primitive>
+      """;
+
+  private static final String WEB_RESOURCES =
+      """
+      <primitive id="files" class="ocf" provider="heartbeat" type="Filesystem">
+        <instance_attributes id="files-parameters">
+          <nvpair id="device" name="device" value="%s"/>
+          <nvpair id="directory" name="directory" value="%s"/>
+          <nvpair id="fstype" name="fstype" value="ext4"/>
+        </instance_attributes>
+        <operations><op id="files-op" name="monitor" interval="10s"/></operations>
+      </primitive>
+      <primitive id="service" class="lsb" type="%s">
+        <operations><op id="service-op" name="monitor" interval="10s"/></operations>
+      </primitive>
       """;
 
   /** Lab hosts share /dev/shm and most of /var/lib with the machine, so each mounts its own. */
@@ -109,23 +120,28 @@ final class PacemakerManager implements ClusterManager {
 
   @Override
   public LabHost startCluster(WebGroup group) {
-    Lab lab = group.lab();
+    String resources =
+        ADDRESS_RESOURCE.formatted(WebGroup.ADDRESS)
+            + WEB_RESOURCES.formatted(group.device(), WebGroup.MOUNT, WebGroup.SERVICE);
+    return startCluster(group.lab(), "", resources, WebGroup.ADDRESS);
+  }
+
+  /** Starts alice and bob with those settings of totem, and returns the owner of the resources. */
+  LabHost startCluster(Lab lab, String totem, String resources, String address) {
     for (LabHost host : lab.hosts()) {
-      host.write("etc/corosync/corosync.conf", "rw-r--r--", COROSYNC_CONF);
+      host.write("etc/corosync/corosync.conf", "rw-r--r--", COROSYNC_CONF.formatted(totem));
       host.write("etc/corosync/authkey", "r--------", "k".repeat(KEY_BYTES));
       startNode(host);
     }
     lab.await("Pacemaker has elected a DC", () -> isIdle(lab));
     LabHost controller = lab.host(controllerName(lab));
     LabHost owner = lab.host(controller.name().equals("alice") ? "bob" : "alice");
-    String configuration =
-        CONFIGURATION.formatted(
-            GROUP, WebGroup.ADDRESS, group.device(), WebGroup.MOUNT, WebGroup.SERVICE);
+    String configuration = CONFIGURATION.formatted(GROUP, resources);
     controller
         .run("cibadmin", "--modify", "--scope=configuration", "--xml-text", configuration)
         .mustSucceed();
     controller.run("crm_resource", "--wait").mustSucceed();
-    if (!owner.holds(WebGroup.ADDRESS)) {
+    if (!owner.holds(address)) {
       move(controller, owner);
       finishMove(owner);
     }

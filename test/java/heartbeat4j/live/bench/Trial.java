@@ -110,8 +110,8 @@ record Trial(Course what, Duration beat, int addresses, Setup setup) {
     return IntStream.range(0, addresses).mapToObj(i -> "198.51.100." + (PER_NETWORK + i)).toList();
   }
 
-  /** The failure detection time, which is the same for all three products. */
-  private long deadtimeMillis() {
+  /** The failure detection time, which is the same for all products. */
+  long deadtimeMillis() {
     return Math.round(SILENT_BEATS * beat.toMillis());
   }
 
