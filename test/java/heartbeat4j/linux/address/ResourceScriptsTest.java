@@ -83,7 +83,7 @@ class ResourceScriptsTest {
               .filter(f -> !f.toString().matches(".*(\\.conf|\\.sh|/hto-mapfuncs)"))
               .sorted()
               .toList();
-      assertEquals(10, scripts.size());
+      assertEquals(11, scripts.size());
       return scripts.stream();
     }
   }

@@ -162,6 +162,25 @@ class ImportCommandTest {
     assertTrue(Files.readString(directory.resolve("new/haresources")).contains("192.0.2.9/24"));
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "'', /usr/sbin/conntrackd -c, true",
+    "'/bin/sh ', $CONNTRACKD -c # see conntrackd(8), true",
+    "'', '  # conntrackd is not used here', false"
+  })
+  void notifyScriptThatUsesConntrackdGetsItsCommitBeforeTheAddress(
+      String interpreter, String line, boolean expected) throws IOException {
+    Path script = Files.writeString(directory.resolve("master"), "#!/bin/sh\n" + line + "\n");
+    String text = instance("notify_master \"" + interpreter + script + "\"");
+    Path file = Files.writeString(directory.resolve("alice.conf"), text);
+
+    int exit = run(file, "--node", "alice", "--peer", "bob", "-o", directory.resolve("new"));
+
+    assertEquals(0, exit, out.toString());
+    String haresources = Files.readString(directory.resolve("new/haresources"));
+    assertEquals(expected, haresources.contains("alice Conntrackd::1 "), haresources);
+  }
+
   @Test
   void missingIncludeIsReportedAsAManualStep() throws IOException {
     Path web = Files.copy(CASES.resolve("web/alice.conf"), directory.resolve("a.conf"));

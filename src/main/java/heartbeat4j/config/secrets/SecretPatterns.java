@@ -45,7 +45,8 @@ enum SecretPatterns {
   /** Resources whose arguments have a known meaning, besides those of {@link AgentAdapter}. */
   private static final Pattern KNOWN_SCRIPT =
       Pattern.compile(
-          "IP(?:addr2?|v6addr|route)|SendArp|Delay|MailTo|OCF|floatip" + "|l?directord?|drbddisk");
+          "IP(?:addr2?|v6addr|route)|SendArp|Delay|MailTo|OCF|floatip"
+              + "|l?directord?|drbddisk|Conntrackd");
 
   private final Pattern value;
   private final Pattern labelledValue;

@@ -54,6 +54,21 @@ public final class IncludedFiles implements IncludeResolver {
   }
 
   @Override
+  public Optional<String> readScript(String path) {
+    try {
+      Path file = Path.of(path);
+      // A file in /proc has the size 0, and reading it can block.
+      long size = Files.isRegularFile(file) ? Files.size(file) : 0;
+      return size > 0 && size <= ConfigFiles.BYTES_MAX
+          ? Optional.of(ConfigFiles.decode(Files.readAllBytes(file)))
+              .filter(it -> !it.contains("\0"))
+          : Optional.empty();
+    } catch (IOException | InvalidPathException _) {
+      return Optional.empty(); // The script may exist only on another host.
+    }
+  }
+
+  @Override
   public String identify(String file) {
     try {
       return Path.of(file).toRealPath().toString();

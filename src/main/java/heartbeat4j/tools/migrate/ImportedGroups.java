@@ -20,6 +20,7 @@ final class ImportedGroups {
   private final List<KeepalivedConfig> hosts;
   private final List<String> nodes;
   private final Set<IpAddress> nodeAddresses;
+  private final ConntrackdResources conntrackd;
   private final Remarks remarks;
   private final List<Draft> drafts = new ArrayList<>();
 
@@ -36,10 +37,12 @@ final class ImportedGroups {
       List<KeepalivedConfig> hosts,
       List<String> nodes,
       Set<IpAddress> nodeAddresses,
+      ConntrackdResources conntrackd,
       Remarks remarks) {
     this.hosts = hosts;
     this.nodes = nodes;
     this.nodeAddresses = nodeAddresses;
+    this.conntrackd = conntrackd;
     this.remarks = remarks;
   }
 
@@ -59,8 +62,9 @@ final class ImportedGroups {
       List<KeepalivedConfig> hosts,
       List<String> nodes,
       Set<IpAddress> nodeAddresses,
+      ConntrackdResources conntrackd,
       Remarks remarks) {
-    ImportedGroups found = new ImportedGroups(hosts, nodes, nodeAddresses, remarks);
+    ImportedGroups found = new ImportedGroups(hosts, nodes, nodeAddresses, conntrackd, remarks);
     hosts.forEach(found::addInstancesOf);
     return found.drafts.stream().flatMap(draft -> found.buildGroup(draft).stream()).toList();
   }
@@ -121,6 +125,9 @@ final class ImportedGroups {
     List<VrrpInstance> members = draft.members();
     List<PerNode<VirtualRoute>> routes = RouteResources.of(members, hosts, nodes);
     List<String> resources = collectVirtualIps(draft);
+    if (!resources.isEmpty()) {
+      conntrackd.resourceFor(withSyncGroups(members)).ifPresent(resources::addFirst);
+    }
     if (resources.isEmpty() && (!routes.isEmpty() || hasNotifyCommands(members))) {
       resources.add(nextPlaceholder(members.getFirst()));
     }
@@ -176,10 +183,14 @@ final class ImportedGroups {
   }
 
   private boolean hasNotifyCommands(List<VrrpInstance> members) {
+    return withSyncGroups(members).anyMatch(instance -> !instance.notifications.isEmpty());
+  }
+
+  /** The definitions of the instances and of their sync groups, on all hosts. */
+  private Stream<VrrpInstance> withSyncGroups(List<VrrpInstance> members) {
     Stream<VrrpInstance> syncGroups =
         hosts.stream().flatMap(host -> syncGroupOn(members, host).stream());
-    return Stream.concat(syncGroups, onAllHosts(members))
-        .anyMatch(instance -> !instance.notifications.isEmpty());
+    return Stream.concat(syncGroups, onAllHosts(members));
   }
 
   /** A group without a virtual IP needs another first resource, which names it. */

@@ -44,6 +44,7 @@ public final class KeepalivedImport {
   private final List<String> peers;
   private final Map<String, String> ids;
   private final Includes includes;
+  private final ConntrackdResources conntrackd;
   private final Accounts accounts;
   private final String key;
   private final Problems problems;
@@ -65,6 +66,7 @@ public final class KeepalivedImport {
     this.remarks = new Remarks(mainFiles);
     this.problems = newProblems(inputs.getFirst().file(), remarks);
     this.includes = new Includes(sources, mainFiles, coverage, remarks);
+    this.conntrackd = new ConntrackdResources(sources, remarks);
     this.accounts = accounts;
     this.key = key;
   }
@@ -147,7 +149,7 @@ public final class KeepalivedImport {
     reportUnmatchedConditions(nodes);
     LinkDirectiveWriter links = LinkDirectiveWriter.of(hosts, remarks);
     List<ImportedGroup> groups =
-        ImportedGroups.of(hosts, nodes, links.nodeAddresses(nodes.size()), remarks);
+        ImportedGroups.of(hosts, nodes, links.nodeAddresses(nodes.size()), conntrackd, remarks);
     if (!groups.isEmpty()) {
       ClusterFiles cluster = new ClusterFiles(hosts, nodes, groups, links, remarks);
       files.put(ConfigFiles.HA_CF, cluster.renderHaCf());

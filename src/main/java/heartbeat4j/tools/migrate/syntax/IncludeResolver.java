@@ -3,7 +3,7 @@ package heartbeat4j.tools.migrate.syntax;
 import java.util.List;
 import java.util.Optional;
 
-/** Supplies the text of included files. */
+/** Supplies the text of included files and of scripts. */
 public interface IncludeResolver {
   /** Nothing is included. */
   IncludeResolver NONE = (_, _) -> List.of();
@@ -25,6 +25,11 @@ public interface IncludeResolver {
    * @param includingFile the including file; a relative pattern is resolved against its directory
    */
   List<Source> findMatching(String pattern, String includingFile);
+
+  /** The text of the script at that absolute path; empty if there is none or it cannot be read. */
+  default Optional<String> readScript(String path) {
+    return Optional.empty();
+  }
 
   /** Returns a text that is equal for all paths of one file. */
   default String identify(String file) {
