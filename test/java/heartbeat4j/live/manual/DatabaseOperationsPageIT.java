@@ -201,6 +201,7 @@ class DatabaseOperationsPageIT {
   void poolFollowsThePrimaryAndIsRestartedWithoutIt() throws IOException {
     String started = localSql(hosts.alice, START_TIME);
     ConnectionPool.add(page, hosts);
+    assertPoolSoonRepeatsARefusedLogin();
 
     String hungPool = sh(hosts.alice, POOL_PID);
     sh(hosts.alice, "kill -STOP " + hungPool);
@@ -230,6 +231,24 @@ class DatabaseOperationsPageIT {
 
     assertFalse(hosts.alice.read("ha.d/haresources").contains("primary"));
     assertEquals("42\n43", hosts.sql(hosts.alice.address(), "table orders").line());
+  }
+
+  /** A restarting server refuses logins too, but only for a moment that a test cannot hold. */
+  private void assertPoolSoonRepeatsARefusedLogin() {
+    localSql(hosts.alice, "alter role shop nologin");
+    localSql(
+        hosts.alice,
+        "select pg_terminate_backend(pid, 60000) from pg_stat_activity where usename = 'shop'");
+    hosts.lab.client().runInBackground("refused", "psql", POOL, "-c", "select 1");
+    String refusal = "grep 'not permitted to log in' /var/log/postgresql/*.log";
+    hosts.await(
+        "the server refuses the pool", () -> hosts.alice.run("sh", "-c", refusal).exit() == 0);
+    localSql(hosts.alice, "alter role shop login");
+
+    // PgBouncer's default pause of 15 s outlasts these attempts.
+    String attempts =
+        "for i in 1 2 3 4; do timeout 2 psql -Xc 'select 1' $0 && exit; sleep 1; done; exit 1";
+    hosts.lab.client().run("sh", "-c", attempts, POOL).mustSucceed();
   }
 
   private void moveTo(LabHost host) {
