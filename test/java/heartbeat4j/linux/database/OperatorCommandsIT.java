@@ -100,11 +100,14 @@ class OperatorCommandsIT extends ServerPair {
     shell(
         "cd %s && rm heartbeat.commands && mv standby.signal recovery.signal".formatted(bob.data));
 
+    // In newer versions, single-user mode fails as a hot standby.
+    String offline = "--hot_standby=off";
     String config = "--config_file=" + bob.instance.configFile();
     String output =
         bob.cluster()
-            .program("postgres", "--single", "-D", "" + bob.data, config, "postgres")
+            .program("postgres", "--single", "-D", "" + bob.data, config, offline, "postgres")
             .withInput("SELECT count(*) FROM rows\n".getBytes(UTF_8))
+            .withErrorsInOutput()
             .run(PostgresqlNode.TIMEOUT)
             .text();
 
