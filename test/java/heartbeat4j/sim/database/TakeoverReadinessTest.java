@@ -333,6 +333,32 @@ class TakeoverReadinessTest {
   }
 
   @Test
+  void startThatAHangingDiskHasFailedLeavesNoWarningOnceTheDiskWorks() {
+    startCluster(1);
+    server(bob).hangDiskUntil(world.now() + 20 * SECOND);
+
+    moveTo(bob);
+    run(25);
+    awaitProtection();
+
+    assertServes(alice);
+    assertEquals(List.of(), Verdicts.subjectsOf(carol, "standby_failed"));
+  }
+
+  @Test
+  void startThatHasFailedForACauseThatNoCheckSeesLeavesAWarning() {
+    startCluster(1);
+    host(bob).promotionFailsUntil = world.now() + 20 * SECOND;
+
+    moveTo(bob);
+    run(25);
+    awaitProtection();
+
+    assertEquals(
+        List.of(ReplicatedGroup.NAME.text()), Verdicts.subjectsOf(carol, "standby_failed"));
+  }
+
+  @Test
   void moveToAReplicaWhoseProcessesHangReturns() {
     startCluster(1);
     server(bob).hangUntil(FOR_EVER);

@@ -42,6 +42,9 @@ final class PrimaryStart implements RequestTask {
   /** The time that the replay gets before the queries on the replica are ended. */
   private static final Duration PROMOTION_REPEAT = Duration.ofSeconds(1);
 
+  /** After a failed operation, the start waits this long for an inspection to show the cause. */
+  private static final Duration CAUSE_TIMEOUT = Duration.ofSeconds(1);
+
   private static final String NO_MAJORITY = "no majority has confirmed the record";
 
   private final ReplicationContext context;
@@ -51,6 +54,7 @@ final class PrimaryStart implements RequestTask {
   private Moment warnAt = Moment.NEVER;
   private Moment giveUpAt = Moment.NEVER;
   private Moment promoteAgainAt = Moment.NEVER;
+  private Moment failAt = Moment.NEVER;
 
   /** When this task has last taken a step; the server must make progress from then on. */
   private Moment steppedAt;
@@ -73,10 +77,12 @@ final class PrimaryStart implements RequestTask {
   public Optional<Ending> advance(Moment now) {
     Optional<String> failure = calls.stream().flatMap(it -> it.failure().stream()).findFirst();
     if (failure.isPresent()) {
-      return Ending.failed(failure.get());
+      failAt = Moment.earlier(failAt, now.plus(CAUSE_TIMEOUT));
+      boolean due = isObstructed() || server.current().isPresent() || context.isDue(now, failAt);
+      return due ? fail(failure.get()) : Optional.empty();
     }
     if (awaitsMajority(now)) {
-      return context.isDue(now, giveUpAt) ? Ending.failed(NO_MAJORITY) : Optional.empty();
+      return context.isDue(now, giveUpAt) ? fail(NO_MAJORITY) : Optional.empty();
     }
     if (server.isBusy()) {
       // An operation has its own limit. A repeated request for the promotion is no progress.
@@ -92,12 +98,29 @@ final class PrimaryStart implements RequestTask {
           .isPresent()) {
         LocalServer.Call _ = server.kill(now);
       }
-      return Ending.failed(describeStall(stallTime));
+      return fail(describeStall(stallTime));
     }
     Duration poll = Durations.longer(POLL_MIN, Durations.divide(now.since(begunAt), 20));
     server.inspectEvery(
         server.failure().isPresent() ? POLL_MAX : Durations.shorter(poll, POLL_MAX));
     return server.current().flatMap(observed -> decide(now, observed));
+  }
+
+  /**
+   * A failed start is reported until an operator clears it. That is needless if the required check
+   * reports the cause, such as a disk that hangs, because the check also notices its end.
+   */
+  private Optional<Ending> fail(String reason) {
+    return isObstructed()
+        ? Optional.of(new Ending(ReplicationRequest.Result.NOT_RUNNING, reason))
+        : Ending.failed(reason);
+  }
+
+  private boolean isObstructed() {
+    return server
+        .latest()
+        .flatMap(it -> it.state().readiness().findObstacleTo(UnmetCondition.Impact.START))
+        .isPresent();
   }
 
   /** A busy replica may be about to begin its timeline, after which the claim must stand. */
@@ -246,7 +269,7 @@ final class PrimaryStart implements RequestTask {
   private Optional<Ending> startServer(Moment now) {
     return runOnce(now, new DriverOperation.Start())
         ? Optional.empty()
-        : Ending.failed("the server has exited; see its log");
+        : fail("the server has exited; see its log");
   }
 
   /** Whether the operation had not been run before. */

@@ -194,7 +194,7 @@ final class ResourceRecords {
             .toList();
   }
 
-  /** A node can win an election just before it learns that it lacks commits; that is no defect. */
+  /** A database node can win an election just before its required check fails and reports why. */
   void recordStartOutcome(Resource resource, ScriptResult result) {
     if (result.succeeded()) {
       clearStartFailure(resource);

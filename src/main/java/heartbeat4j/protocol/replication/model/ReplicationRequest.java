@@ -60,7 +60,7 @@ public sealed interface ReplicationRequest {
   enum Result {
     /** For {@link Status}: a primary runs. */
     SUCCEEDED,
-    /** For {@link Status}: no primary runs. For {@link Start}: the record forbids one here. */
+    /** For {@link Status}: no primary runs. For {@link Start}: the record or a check forbids it. */
     NOT_RUNNING,
     /** Only for {@link Status}: the means of the inspection have failed. */
     UNKNOWN,
