@@ -94,7 +94,7 @@ class ArchitectureTest {
       balancer.runtime                protocol.model balancer.model
       balancer.probe                  protocol.model linux balancer.model balancer.runtime
       balancer.health                 protocol.model balancer.model balancer.runtime
-      balancer.dataplane              protocol.model balancer.model balancer.runtime
+      balancer.dataplane              protocol.model linux balancer.model balancer.runtime
       balancer.nft                    protocol.model linux balancer.model balancer.runtime \
                                       balancer.dataplane
       balancer.ipvs                   protocol.model linux balancer.model balancer.runtime \
@@ -115,6 +115,8 @@ class ArchitectureTest {
                                       daemon.engine
       daemon.vip                      protocol.* linux.* config.model daemon.control.* \
                                       daemon.engine daemon.runtime
+      daemon.clients                  protocol.* linux.* config.model daemon.engine daemon.history \
+                                      daemon.runtime
       daemon.fencing                  protocol.* linux.* linux.log config.model daemon.control.* \
                                       daemon.engine daemon.runtime
       daemon.health                   protocol.* linux.* linux.log config.model daemon.control.* \
@@ -199,6 +201,7 @@ class ArchitectureTest {
                           org.apache.commons.net org.apache.hc.core5 org.xbill.DNS \
                           redis.clients.jedis
       daemon              java.io java.net java.nio javax.xml.stream jdk.net com.google.gson
+      daemon.clients      java.io java.net java.nio
       daemon.control      java.io java.net java.nio jdk.net com.google.gson
       daemon.engine       java.net
       daemon.fencing      java.io java.nio

@@ -230,6 +230,7 @@ final class ConfigReloader {
     components.applyConfiguration(changed, links, pings);
     components.auxiliaryServices().applyConfiguration(old);
     components.vipManager().onConfigurationChanged();
+    components.clientRecovery().onConfigurationChanged();
     components.health().onConfigurationChanged();
     components.drbd().onConfigurationChanged();
     components.director().applyConfiguration();

@@ -180,6 +180,7 @@ public final class Daemon {
   private void registerCloseables(DaemonComponents components, RealEffects effects) {
     process.closeOnExit(DebugLogWriter::flush);
     process.closeOnExit(components.historyService().history());
+    process.closeOnExit(components.clientRecovery());
     // Closed when every message that peers wait for has been sent.
     process.closeOnExit(components.health());
     process.closeOnExit(components.director());

@@ -2,6 +2,7 @@ package heartbeat4j.daemon;
 
 import heartbeat4j.config.model.AuthKeys;
 import heartbeat4j.config.model.Configuration;
+import heartbeat4j.daemon.clients.ClientRecovery;
 import heartbeat4j.daemon.config.ConfigMapper;
 import heartbeat4j.daemon.control.Version;
 import heartbeat4j.daemon.control.status.GroupAges;
@@ -47,6 +48,7 @@ import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.Notice;
 import heartbeat4j.protocol.model.message.Message;
 import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.model.status.GroupPlacement;
 import heartbeat4j.protocol.model.status.HelperStatus;
 import heartbeat4j.protocol.model.status.Status;
@@ -63,6 +65,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
@@ -98,6 +101,7 @@ final class DaemonComponents implements LinkListener {
   private final HostProblemRelay hostProblemRelay;
   private final DrbdMonitor drbd;
   private final HistoryService history;
+  private final ClientRecovery clientRecovery;
 
   private final AtomicLong loopedBack = new AtomicLong();
   private volatile Moment nextFloodLogAt = Moment.LONG_AGO;
@@ -143,7 +147,9 @@ final class DaemonComponents implements LinkListener {
     serialLinks = new SerialLinks(context, this::onPacketDropped);
     pings = createPingLinks(context.configuration());
     history = new HistoryService(context);
-    vips = new VipManager(context, history::onAddressAnnounced);
+    clientRecovery = new ClientRecovery(context, history.history()::record);
+    Consumer<Resource> announced = clientRecovery::onAnnounced;
+    vips = new VipManager(context, announced.andThen(history::onAddressAnnounced));
     leases = new KernelLeases(context, vips);
     metrics = new MetricsService(context, this);
     diskCheck = new DiskCheck(context, director);
@@ -245,6 +251,10 @@ final class DaemonComponents implements LinkListener {
 
   VipManager vipManager() {
     return vips;
+  }
+
+  ClientRecovery clientRecovery() {
+    return clientRecovery;
   }
 
   HistoryService historyService() {
@@ -406,6 +416,7 @@ final class DaemonComponents implements LinkListener {
     groupAges.recordMemberChange(engine.lastMemberChangeAt(now));
     List<GroupPlacement> placements = engine.groupPlacements();
     historyService().recorder().observePlacements(now, placements);
+    clientRecovery.observePlacements(placements);
     return placements;
   }
 
@@ -451,6 +462,7 @@ final class DaemonComponents implements LinkListener {
     helpers.addAll(diskCheck.statusRows());
     helpers.addAll(storage.statusRows());
     helpers.addAll(drbd.statusRows());
+    helpers.addAll(clientRecovery.statusRow().stream().toList());
     helpers.addAll(
         StorageWarnings.of(
             context.configuration(),

@@ -176,7 +176,10 @@ final class RealEffects implements Effects {
       case Action.StoreMembers store -> storeMembers(store.state(), store.promised());
       case Action.OutdateDrbd(String resource) -> components.drbd().outdate(resource);
       case Action.Reboot(String reason) -> services.rebootAndHalt(reason);
-      case Action.NotifyRole role -> components.health().notifyRole(role);
+      case Action.NotifyRole role -> {
+        components.clientRecovery().onRoleChanged(role);
+        components.health().notifyRole(role);
+      }
       case Action.Reply reply -> replyToOperator(reply.request(), reply.accepted(), reply.text());
       case Action.Joined _ -> onJoined();
     }
@@ -328,12 +331,14 @@ final class RealEffects implements Effects {
   @Override
   public void onStep(Moment now, Event input, List<StateChange> changes, List<Action> actions) {
     components.historyService().recorder().onStep(now, input, changes, actions);
+    components.clientRecovery().onStep(changes);
   }
 
   @Override
   public void onOutOfBandMessage(Message message) {
     components.historyService().onOutOfBandMessage(message);
     components.replication().onOutOfBandMessage(message);
+    components.clientRecovery().onOutOfBandMessage(message);
   }
 
   /** Registers the callback for a request that the engine answers later. */

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import heartbeat4j.balancer.model.DataPlaneKind;
 import heartbeat4j.balancer.model.DirectorFile;
 import heartbeat4j.balancer.model.ForwardingMethod;
+import heartbeat4j.linux.GuestBridges;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,10 +37,6 @@ public final class HostRouting {
 
   private static final Pattern INTERFACE_SETTING =
       Pattern.compile("net\\.ipv4\\.conf\\.(?!default\\.)(.{1,15})\\.forwarding");
-
-  /** The bridges of Docker, Podman, libvirt, LXC, LXD and Incus. */
-  private static final Pattern GUEST_BRIDGE =
-      Pattern.compile("docker\\w+|br-[0-9a-f]{12}|((cni-)?podman|(vir|lxc|lxd|incus)br)\\d+");
 
   private final Path root;
   private final List<ForwardingSysctls> ofDataPlanes;
@@ -113,7 +110,7 @@ public final class HostRouting {
 
   private Set<String> exemptInterfaces(Set<String> enabledSettings) {
     Set<String> names = new TreeSet<>(list(root.resolve("proc/sys/net/ipv4/conf")));
-    names.removeIf(it -> !GUEST_BRIDGE.matcher(it).matches());
+    names.removeIf(it -> !GuestBridges.isOne(it));
     enabledSettings.stream()
         .map(INTERFACE_SETTING::matcher)
         .filter(Matcher::matches)

@@ -191,19 +191,33 @@ public final class Engine implements EventLoop.Driven {
    */
   public void sendOutOfBand(Moment now, Body.Custom type, List<Message.Text> fields) {
     if (!ended && !node.areHeartbeatsSuspended()) {
-      Message.Header header =
-          new Message.Header(
-              config.policy().self(),
-              node.uuid(),
-              0,
-              node.generation(),
-              0,
-              "",
-              config.policy().packetTtl(),
-              NO_NODE,
-              NodeUuid.UNKNOWN);
-      send(now, new Message(header, type, fields));
+      send(now, outOfBandMessage(type, fields));
     }
+  }
+
+  /** Like {@link #sendOutOfBand}, for data that is too large for a serial link. */
+  public void sendOutOfBandByUdp(Body.Custom type, List<Message.Text> fields) {
+    if (!ended
+        && !node.areHeartbeatsSuspended()
+        && codec.encodeBody(ensureTimestamped(outOfBandMessage(type, fields)))
+            instanceof Encoded.Body(byte[] body)) {
+      effects.transmit(codec.signPacket(body));
+    }
+  }
+
+  private Message outOfBandMessage(Body.Custom type, List<Message.Text> fields) {
+    Message.Header header =
+        new Message.Header(
+            config.policy().self(),
+            node.uuid(),
+            0,
+            node.generation(),
+            0,
+            "",
+            config.policy().packetTtl(),
+            NO_NODE,
+            NodeUuid.UNKNOWN);
+    return new Message(header, type, fields);
   }
 
   public EngineConfig config() {

@@ -41,6 +41,8 @@ public enum EventKind {
   RESOURCE_STOP,
   RESOURCE_FAILED,
   ADDRESS_ANNOUNCED,
+  /** The subject is the virtual IP, and the outcome the number of its connections. */
+  CLIENTS_PROMPTED,
   /** Events were lost. */
   GAP;
 

@@ -165,6 +165,9 @@ public record HistoryEvent(
       case RESOURCE_STOP -> describeOperation("stop", "stopped");
       case RESOURCE_FAILED -> "resource " + resource + " failed" + reasonSuffix();
       case ADDRESS_ANNOUNCED -> "announced " + resource;
+      case CLIENTS_PROMPTED ->
+          "prompted %s of %s to reconnect"
+              .formatted(outcome + (outcome.equals("1") ? " client" : " clients"), subject);
       case GAP -> subject + " events were lost" + reasonSuffix();
     };
   }

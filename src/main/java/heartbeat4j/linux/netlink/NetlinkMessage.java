@@ -159,6 +159,11 @@ record NetlinkMessage(int type, int flags, int sequence, byte[] body) {
       return this;
     }
 
+    Body bytes(byte[] values) {
+      buffer.put(values);
+      return this;
+    }
+
     Body int32(int value) {
       buffer.putInt(value);
       return this;

@@ -5,7 +5,9 @@ import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_SHORT;
 
 import heartbeat4j.linux.NativeCallException;
+import heartbeat4j.linux.NativeCalls;
 import heartbeat4j.linux.NativeSocket;
+import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.time.Duration;
@@ -108,6 +110,46 @@ final class NetlinkSocket implements AutoCloseable {
     try (Arena arena = Arena.ofConfined()) {
       socket.send(message.encode(), 0, toSockaddr(arena, NO_GROUPS));
     }
+  }
+
+  /** Sends a request, and returns the error number of its acknowledgement; 0 is success. */
+  int execute(NetlinkMessage request) throws IOException {
+    send(request.withFlagsAndSequence(NetlinkMessage.REQUEST | NetlinkMessage.ACKNOWLEDGE, 1));
+    return errnoOf(receiveInTime().getFirst());
+  }
+
+  /** Receives the entries of a dump. */
+  @FunctionalInterface
+  interface EntryConsumer {
+    void accept(NetlinkMessage entry) throws IOException;
+  }
+
+  /** Requests a list, and passes on each entry as it arrives, so that the list may be long. */
+  void dump(NetlinkMessage request, EntryConsumer consumer) throws IOException {
+    send(request.withFlagsAndSequence(NetlinkMessage.REQUEST | NetlinkMessage.DUMP, 1));
+    while (true) {
+      for (NetlinkMessage message : receiveInTime()) {
+        if (message.type() != NetlinkMessage.ERROR && message.type() != NetlinkMessage.DONE) {
+          consumer.accept(message);
+        } else if (errnoOf(message) > 0) {
+          throw new IOException(NativeCalls.errorText(errnoOf(message)));
+        } else {
+          return;
+        }
+      }
+    }
+  }
+
+  private List<NetlinkMessage> receiveInTime() throws IOException {
+    List<NetlinkMessage> messages = receive();
+    if (messages.isEmpty()) {
+      throw new IOException("the kernel has not answered a netlink request in time");
+    }
+    return messages;
+  }
+
+  private static int errnoOf(NetlinkMessage answer) {
+    return -answer.fixedHeader(Integer.BYTES).getInt();
   }
 
   /** The port ID is 0: a message goes to the kernel, and bind lets the kernel choose one. */

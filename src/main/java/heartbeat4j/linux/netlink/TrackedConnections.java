@@ -6,6 +6,8 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -14,18 +16,29 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiPredicate;
 
-/** Counts and deletes conntrack entries. */
+/** Lists, counts and deletes conntrack entries. */
 public final class TrackedConnections {
   private static final int GET = (1 << 8) | 1;
   private static final int DELETE = (1 << 8) | 2;
   private static final int FIXED_BYTES = 4;
   private static final int ORIGINAL = 1;
+  private static final int REPLY = 2;
+  private static final int STATUS = 3;
+  private static final int STATUS_MASK = 26;
+
+  /** IPS_SEEN_REPLY and IPS_DST_NAT. */
+  private static final int ANSWERED_AND_TRANSLATED = 1 << 1 | 1 << 5;
+
   private static final int TUPLE_IP = 1;
   private static final int TUPLE_TRANSPORT = 2;
+  private static final int IPV4_SOURCE = 1;
   private static final int IPV4_DESTINATION = 2;
+  private static final int IPV6_SOURCE = 3;
   private static final int IPV6_DESTINATION = 4;
   private static final int PROTOCOL_NUMBER = 1;
+  private static final int SOURCE_PORT = 2;
   private static final int DESTINATION_PORT = 3;
+  private static final byte IPPROTO_TCP = 6;
   private static final byte UDP = 17;
   private static final int PROTOCOL = 4;
   private static final int TCP = 1;
@@ -35,6 +48,7 @@ public final class TrackedConnections {
   private static final int MARK_MASK = 21;
   private static final Duration WAIT = Duration.ofSeconds(5);
   private static final int BUFFER_BYTES = 1 << 16;
+  private static final Path ENTRY_COUNT = Path.of("/proc/sys/net/netfilter/nf_conntrack_count");
 
   private TrackedConnections() {}
 
@@ -49,14 +63,7 @@ public final class TrackedConnections {
   /** Like {@link #deleteByMark(int)}, for all marks that match in the bits of the mask. */
   public static Outcome deleteByMark(int mark, int mask) {
     try (NetlinkSocket socket = openSocket()) {
-      socket.send(
-          markFilterRequest(DELETE, mark & mask, mask)
-              .withFlagsAndSequence(NetlinkMessage.REQUEST | NetlinkMessage.ACKNOWLEDGE, 1));
-      List<NetlinkMessage> answer = socket.receive();
-      if (answer.isEmpty()) {
-        return new Outcome.Failed("netlink request timed out after " + WAIT.toSeconds() + " s");
-      }
-      int errno = -answer.getFirst().fixedHeader(Integer.BYTES).getInt();
+      int errno = socket.execute(markFilterRequest(DELETE, mark & mask, mask));
       return errno == 0
           ? new Outcome.Done()
           : new Outcome.Failed("cannot delete conntrack entries: " + NativeCalls.errorText(errno));
@@ -94,69 +101,102 @@ public final class TrackedConnections {
             Map<Integer, byte[]> attributes = entry.attributes(FIXED_BYTES);
             byte[] tuple = attributes.getOrDefault(ORIGINAL, new byte[0]);
             int mark = ByteBuffer.wrap(attributes.getOrDefault(MARK, bigEndianBytes(0))).getInt();
-            if (udpDestination(tuple).filter(it -> matches.test(it, mark)).isPresent()) {
-              socket.send(
-                  new NetlinkMessage.Body()
-                      .bytes(entry.body()[0], 0, 0, 0)
-                      .nestedAttribute(ORIGINAL, tuple)
-                      .toMessage(DELETE, NetlinkMessage.REQUEST | NetlinkMessage.ACKNOWLEDGE));
+            if (parseTuple(attributes, ORIGINAL, UDP)
+                .filter(it -> matches.test(it.destination(), mark))
+                .isPresent()) {
               // An error only means that the flow has expired meanwhile.
-              var _ = socket.receive();
+              var _ =
+                  socket.execute(
+                      new NetlinkMessage.Body()
+                          .bytes(entry.body()[0], 0, 0, 0)
+                          .nestedAttribute(ORIGINAL, tuple)
+                          .toMessage(DELETE, 0));
             }
           });
     }
   }
 
-  private static Optional<InetSocketAddress> udpDestination(byte[] tuple) throws IOException {
-    Map<Integer, byte[]> parts = NetlinkMessage.attributes(tuple, 0);
-    Map<Integer, byte[]> ip =
-        NetlinkMessage.attributes(parts.getOrDefault(TUPLE_IP, new byte[0]), 0);
-    Map<Integer, byte[]> transport =
-        NetlinkMessage.attributes(parts.getOrDefault(TUPLE_TRANSPORT, new byte[0]), 0);
-    byte[] address = ip.getOrDefault(IPV4_DESTINATION, ip.get(IPV6_DESTINATION));
-    byte[] port = transport.get(DESTINATION_PORT);
-    if (address == null
-        || port == null
-        || !Arrays.equals(transport.get(PROTOCOL_NUMBER), new byte[] {UDP})) {
+  /** Receives a connection whose destination has been translated. */
+  @FunctionalInterface
+  public interface TranslationConsumer {
+    /**
+     * Receives one connection.
+     *
+     * @param connection its local end is the destination before the translation
+     * @param target the destination after the translation
+     */
+    void accept(TcpConnection connection, InetAddress target) throws IOException;
+  }
+
+  /** Reports the open TCP connections whose destination has been translated by DNAT. */
+  public static void forEachTranslatedTcp(TranslationConsumer consumer) throws IOException {
+    // A request would load the kernel's module, and search its large table even if that is empty.
+    if (!Files.exists(ENTRY_COUNT) || Files.readAllLines(ENTRY_COUNT).equals(List.of("0"))) {
+      return;
+    }
+    // Kernels before 5.15 ignore this filter.
+    NetlinkMessage request =
+        new NetlinkMessage.Body()
+            .bytes(0, 0, 0, 0)
+            .attribute(STATUS, bigEndianBytes(ANSWERED_AND_TRANSLATED))
+            .attribute(STATUS_MASK, bigEndianBytes(ANSWERED_AND_TRANSLATED))
+            .toMessage(GET, 0);
+    forEachEntry(
+        request,
+        entry -> {
+          Map<Integer, byte[]> attributes = entry.attributes(FIXED_BYTES);
+          int status = ByteBuffer.wrap(attributes.getOrDefault(STATUS, bigEndianBytes(0))).getInt();
+          if ((status & ANSWERED_AND_TRANSLATED) == ANSWERED_AND_TRANSLATED
+              && !isClosing(attributes)
+              && parseTuple(attributes, ORIGINAL, IPPROTO_TCP).orElse(null)
+                  instanceof Tuple original
+              && parseTuple(attributes, REPLY, IPPROTO_TCP).orElse(null) instanceof Tuple reply) {
+            consumer.accept(
+                new TcpConnection(original.destination(), original.source()),
+                reply.source().getAddress());
+          }
+        });
+  }
+
+  private record Tuple(InetSocketAddress source, InetSocketAddress destination) {}
+
+  /** The addresses of one direction of an entry; empty if the entry has another protocol. */
+  private static Optional<Tuple> parseTuple(
+      Map<Integer, byte[]> attributes, int direction, byte protocol) throws IOException {
+    Map<Integer, byte[]> parts = nested(attributes, direction);
+    Map<Integer, byte[]> ip = nested(parts, TUPLE_IP);
+    Map<Integer, byte[]> transport = nested(parts, TUPLE_TRANSPORT);
+    if (!Arrays.equals(transport.get(PROTOCOL_NUMBER), new byte[] {protocol})) {
       return Optional.empty();
     }
-    int number = Short.toUnsignedInt(ByteBuffer.wrap(port).getShort());
-    return Optional.of(new InetSocketAddress(InetAddress.getByAddress(address), number));
+    return Optional.of(
+        new Tuple(
+            toSocketAddress(
+                ip.getOrDefault(IPV4_SOURCE, ip.get(IPV6_SOURCE)), transport.get(SOURCE_PORT)),
+            toSocketAddress(
+                ip.getOrDefault(IPV4_DESTINATION, ip.get(IPV6_DESTINATION)),
+                transport.get(DESTINATION_PORT))));
   }
 
-  @FunctionalInterface
-  private interface EntryConsumer {
-    void accept(NetlinkMessage entry) throws IOException;
+  private static InetSocketAddress toSocketAddress(byte[] address, byte[] port) throws IOException {
+    return new InetSocketAddress(
+        InetAddress.getByAddress(address), ByteBuffer.wrap(port).getChar());
   }
 
-  private static void forEachEntry(NetlinkMessage request, EntryConsumer consumer)
+  private static Map<Integer, byte[]> nested(Map<Integer, byte[]> attributes, int type) {
+    return NetlinkMessage.attributes(attributes.getOrDefault(type, new byte[0]), 0);
+  }
+
+  private static void forEachEntry(NetlinkMessage request, NetlinkSocket.EntryConsumer consumer)
       throws IOException {
     try (NetlinkSocket socket = openSocket()) {
-      socket.send(request.withFlagsAndSequence(NetlinkMessage.REQUEST | NetlinkMessage.DUMP, 1));
-      while (true) {
-        List<NetlinkMessage> messages = socket.receive();
-        if (messages.isEmpty()) {
-          throw new IOException("netlink request timed out after " + WAIT.toSeconds() + " s");
-        }
-        for (NetlinkMessage message : messages) {
-          if (message.type() == NetlinkMessage.ERROR) {
-            int errno = -message.fixedHeader(Integer.BYTES).getInt();
-            throw new IOException(NativeCalls.errorText(errno));
-          }
-          if (message.type() == NetlinkMessage.DONE) {
-            return;
-          }
-          consumer.accept(message);
-        }
-      }
+      socket.dump(request, consumer);
     }
   }
 
   /** Returns whether a TCP connection is closing, from its first FIN on. */
   private static boolean isClosing(Map<Integer, byte[]> attributes) {
-    byte[] protocol = attributes.getOrDefault(PROTOCOL, new byte[0]);
-    byte[] tcp = NetlinkMessage.attributes(protocol, 0).getOrDefault(TCP, new byte[0]);
-    byte[] state = NetlinkMessage.attributes(tcp, 0).getOrDefault(STATE, new byte[0]);
+    byte[] state = nested(nested(attributes, PROTOCOL), TCP).getOrDefault(STATE, new byte[0]);
     return state.length == 1 && state[0] > ESTABLISHED;
   }
 

@@ -2,7 +2,6 @@ package heartbeat4j.linux.packet;
 
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
-import static java.lang.foreign.ValueLayout.JAVA_SHORT;
 
 import heartbeat4j.linux.NativeCallException;
 import heartbeat4j.linux.NativeSocket;
@@ -22,19 +21,12 @@ import java.util.OptionalInt;
  * finished.
  */
 public final class IcmpSocket implements AutoCloseable {
-  private static final short AF_INET = 2;
-  private static final short AF_INET6 = 10;
   private static final int IPPROTO_ICMP = 1;
   private static final int IPPROTO_ICMPV6 = 58;
   private static final int SOL_RAW = 255;
   private static final int FILTER = 1;
   private static final int ECHO_REPLY = 0;
   private static final int ECHO_REPLY_V6 = 129;
-  private static final int ADDRESS_BYTES = 16;
-  private static final int ADDRESS_V6_BYTES = 28;
-  private static final int ADDRESS_AT = 4;
-  private static final int ADDRESS_V6_AT = 8;
-  private static final int SCOPE_AT = 24;
   private static final int NO_INTERFACE = 0;
   private static final int TIME_TO_LIVE_AT = 8;
 
@@ -79,7 +71,7 @@ public final class IcmpSocket implements AutoCloseable {
   public static IcmpSocket openBoundTo(InetAddress localAddress, int index) throws IOException {
     IcmpSocket opened = open(localAddress instanceof Inet6Address, index);
     try (Arena arena = Arena.ofConfined()) {
-      opened.socket.bind(opened.toSockaddr(arena, localAddress));
+      opened.socket.bind(SocketAddresses.of(arena, localAddress, index));
       return opened;
     } catch (NativeCallException e) {
       opened.close();
@@ -90,7 +82,9 @@ public final class IcmpSocket implements AutoCloseable {
   private static IcmpSocket open(boolean v6, int index) throws IOException {
     NativeSocket socket =
         NativeSocket.open(
-            v6 ? AF_INET6 : AF_INET, NativeSocket.RAW, v6 ? IPPROTO_ICMPV6 : IPPROTO_ICMP);
+            v6 ? SocketAddresses.AF_INET6 : SocketAddresses.AF_INET,
+            NativeSocket.RAW,
+            v6 ? IPPROTO_ICMPV6 : IPPROTO_ICMP);
     try {
       socket.setReceiveTimeout(WAIT);
       acceptOnlyEchoReplies(socket, v6);
@@ -117,19 +111,8 @@ public final class IcmpSocket implements AutoCloseable {
   /** Sends without blocking; fails if the buffer is full. */
   public void send(InetAddress to, byte[] message) throws IOException {
     try (Arena arena = Arena.ofConfined()) {
-      socket.send(message, NativeSocket.DO_NOT_WAIT, toSockaddr(arena, to));
+      socket.send(message, NativeSocket.DO_NOT_WAIT, SocketAddresses.of(arena, to, index));
     }
-  }
-
-  private MemorySegment toSockaddr(Arena arena, InetAddress host) {
-    MemorySegment address = arena.allocate(v6 ? ADDRESS_V6_BYTES : ADDRESS_BYTES, 8);
-    address.set(JAVA_SHORT, 0, v6 ? AF_INET6 : AF_INET);
-    byte[] bytes = host.getAddress();
-    MemorySegment.copy(bytes, 0, address, JAVA_BYTE, addressOffset(), bytes.length);
-    if (v6 && host.isLinkLocalAddress()) {
-      address.set(JAVA_INT, SCOPE_AT, index);
-    }
-    return address;
   }
 
   /** Sets the timeout, to at least a millisecond, and calls {@link #receive()}. */
@@ -142,23 +125,20 @@ public final class IcmpSocket implements AutoCloseable {
   public Optional<Received> receive() throws IOException {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment bytes = arena.allocate(RECEIVE_BYTES);
-      MemorySegment address = arena.allocate(ADDRESS_V6_BYTES, 8);
+      MemorySegment address = arena.allocate(SocketAddresses.V6_BYTES, 8);
       OptionalInt length = socket.receive(bytes, address);
       if (length.isEmpty()) {
         return Optional.empty();
       }
       byte[] packet = bytes.asSlice(0, length.getAsInt()).toArray(JAVA_BYTE);
-      byte[] from = address.asSlice(addressOffset(), v6 ? 16 : 4).toArray(JAVA_BYTE);
+      byte[] from =
+          address.asSlice(SocketAddresses.addressOffset(v6), v6 ? 16 : 4).toArray(JAVA_BYTE);
       InetAddress sender = InetAddress.getByAddress(from);
       return Optional.of(
           v6 || packet.length <= TIME_TO_LIVE_AT
               ? new Received(sender, 0, packet)
               : new Received(sender, packet[TIME_TO_LIVE_AT] & 0xff, stripIpHeader(packet)));
     }
-  }
-
-  private int addressOffset() {
-    return v6 ? ADDRESS_V6_AT : ADDRESS_AT;
   }
 
   /** Strips the IP header, which a raw IPv4 socket delivers too. */

@@ -31,6 +31,11 @@ public final class VersionFloor {
     return isBefore(version, "5.0.0");
   }
 
+  /** Whether a peer of that version keeps the lists of connections, and prompts their clients. */
+  public static boolean promptsClients(String version) {
+    return !version.equals(PeerVersion.HEARTBEAT_3) && !isBefore(version, "5.0.0");
+  }
+
   private static boolean isBefore(String version, String release) {
     Matcher number = NUMBER.matcher(version);
     return number.lookingAt()

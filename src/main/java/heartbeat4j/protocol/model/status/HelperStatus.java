@@ -39,5 +39,7 @@ public enum HelperStatus {
   /** A key rotation has begun. */
   UNFINISHED,
   /** The kernel has not released a block device. */
-  IN_USE
+  IN_USE,
+  /** The list of TCP connections lacks some. */
+  INCOMPLETE
 }
