@@ -59,17 +59,25 @@ class DemoIT {
     String text = demo("unshare", "-m", "bash", "-c", hide, "bash").mustSucceed().text();
 
     assertTrue(text.contains("POWER CUT"), text);
-    assertTrue(text.contains("client: answered by bob"), text);
+    assertTrue(text.contains("ping: answered by bob"), text);
     String end = text.substring(text.indexOf("3. alice returns"));
-    assertTrue(end.contains("client: answered by alice"), text);
+    assertTrue(end.contains("ping: answered by alice"), text);
     if (Program.underTest() != Program.HEARTBEAT3) {
       assertTrue(text.contains("bob: declares alice dead"), text);
       assertTrue(text.contains("bob: takes over the group"), text);
+      assertWaitingClientRecovers(text);
       assertTrue(end.contains("alice: becomes the owner of the group"), text);
     }
     String manual = end.lines().toList().getLast().replaceAll(".* in ", "");
     assertTrue(Files.readString(Path.of(manual)).contains("\n## Set up a cluster\n"), manual);
     assertEquals(before, countDemoDirectories());
+  }
+
+  private static void assertWaitingClientRecovers(String text) {
+    String recovery = "TCP client: gets a reset.*TCP client: answered by ";
+    String steps =
+        "(?s).*POWER CUT.*" + recovery + "bob.*3\\. alice returns.*" + recovery + "alice.*";
+    assertTrue(text.matches(steps), text);
   }
 
   private static long countDemoDirectories() throws IOException {
@@ -92,6 +100,9 @@ class DemoIT {
       assertTrue(output.text().contains("sudo ha demo"), output.text());
     } else {
       assertTrue(output.mustSucceed().text().contains("3. alice returns"));
+      if (Program.underTest() != Program.HEARTBEAT3) {
+        assertWaitingClientRecovers(output.text());
+      }
     }
   }
 }

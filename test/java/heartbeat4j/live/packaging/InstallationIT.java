@@ -60,7 +60,7 @@ class InstallationIT {
       assertTrue(version.contains(HOME + "/runtime"), version);
       assertTrue(version.contains(expectedBuild()), version);
       String demo = run(host, "ha demo --fast");
-      assertTrue(demo.contains("client: answered by bob"), demo);
+      assertTrue(demo.contains("TCP client: answered by bob"), demo);
       assertTrue(demo.contains("3. alice returns"), demo);
 
       format.remove(host).mustSucceed();

@@ -4,14 +4,14 @@ import heartbeat4j.linux.threads.Threads;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
+import java.util.function.BiConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Pings the virtual IP fifty times a second, and reports which host answers and the gaps. */
+/** Runs a ping and a TCP client of the virtual IP, and reports which host answers and the gaps. */
 final class DemoClient {
-  /** An output line of the echo client: the time of a reply and its TTL. */
-  private static final Pattern REPLY = Pattern.compile("(\\d+) (6[56])");
+  /** An output line of either client: a time, and a reply's TTL, a host's number or a reset. */
+  private static final Pattern EVENT = Pattern.compile("(\\d+) (6[56]|[01]|-1)");
 
   /** hosts.sh sets each host's TTL to 65 plus its index, so a reply identifies its sender. */
   private static final int FIRST_HOST_TTL = 65;
@@ -23,41 +23,55 @@ final class DemoClient {
   private long lastMicros;
   private String lastHost = "nobody";
   private long longestGapMicros;
+  private String tcpHost = "nobody";
 
   DemoClient(DemoTimeline timeline) {
     this.timeline = timeline;
   }
 
-  void start(DemoHosts hosts) throws IOException {
+  void startPinging(DemoHosts hosts) throws IOException {
+    // Not imported: it runs as a separate process in the hosts' network.
     Process client =
-        hosts.startInBackground(
-            "run",
-            "switch",
-            Path.of(System.getProperty("java.home"), "bin/java").toString(),
-            "-XX:TieredStopAtLevel=1",
-            "-XX:+UseSerialGC",
-            "--enable-native-access=ALL-UNNAMED",
-            "-cp",
-            System.getProperty("java.class.path"),
-            // Not imported: it runs as a separate process in the hosts' network.
-            "heartbeat4j.linux.packet.EchoClient",
-            DemoHosts.VIP);
-    Threads.start("demo client", () -> readReplies(client));
+        hosts.startJava("switch", "heartbeat4j.linux.packet.EchoClient", DemoHosts.VIP);
+    readLines(
+        client, (micros, ttl) -> recordReply(micros, DemoHosts.NAMES.get(ttl - FIRST_HOST_TTL)));
   }
 
-  private void readReplies(Process client) {
-    try (BufferedReader lines = client.inputReader(StandardCharsets.US_ASCII)) {
-      for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-        Matcher reply = REPLY.matcher(line);
-        if (reply.matches()) {
-          int host = Integer.parseInt(reply.group(2)) - FIRST_HOST_TTL;
-          recordReply(Long.parseLong(reply.group(1)), DemoHosts.NAMES.get(host));
-        }
-      }
-    } catch (IOException e) {
-      // The hosts are gone, and the client with them.
-      return;
+  void connect(DemoHosts hosts) throws IOException {
+    readLines(hosts.startJava("switch", DemoApplication.class.getName()), this::recordTcpEvent);
+  }
+
+  private static void readLines(Process client, BiConsumer<Long, Integer> action) {
+    Threads.start(
+        "demo client",
+        () -> {
+          try (BufferedReader lines = client.inputReader(StandardCharsets.US_ASCII)) {
+            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+              Matcher event = EVENT.matcher(line);
+              if (event.matches()) {
+                action.accept(Long.valueOf(event.group(1)), Integer.valueOf(event.group(2)));
+              }
+            }
+          } catch (IOException e) {
+            // The hosts are gone, and the client with them.
+            return;
+          }
+        });
+  }
+
+  private synchronized void recordTcpEvent(long micros, int host) {
+    if (host == DemoApplication.RESET) {
+      timeline.add(micros, "TCP client: gets a reset, and connects again");
+    } else {
+      tcpHost = DemoHosts.NAMES.get(host);
+      timeline.add(
+          micros, "TCP client: answered by " + tcpHost + ", and waits for its next answer");
     }
+  }
+
+  /** The host that has answered the TCP client last in this step. */
+  synchronized String tcpHost() {
+    return tcpHost;
   }
 
   private synchronized void recordReply(long micros, String host) {
@@ -68,15 +82,16 @@ final class DemoClient {
     // On a busy machine, the gaps between the replies of one host would fill the timeline.
     if (!host.equals(lastHost)) {
       if (afterGap) {
-        timeline.add(lastMicros, "client: last answer, from " + lastHost);
+        timeline.add(lastMicros, "ping: last answer, from " + lastHost);
       }
-      timeline.add(micros, "client: answered by " + host);
+      timeline.add(micros, "ping: answered by " + host);
     }
     lastMicros = micros;
     lastHost = host;
   }
 
-  synchronized void resetLongestGap() {
+  synchronized void beginStep() {
+    tcpHost = "nobody";
     longestGapMicros = 0;
   }
 

@@ -24,9 +24,9 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     description = {
       "Demonstrate a failover on this machine.",
-      "Runs two nodes in separate namespaces and a client that pings the virtual IP, cuts the"
-          + " power of one node, then shows the failover and the failback. The host's"
-          + " network and configuration are not changed."
+      "Runs two nodes in separate namespaces and cuts the power of one. It shows the failover and"
+          + " the failback as a ping and a waiting TCP client see them. The host's network and"
+          + " configuration are not changed."
     },
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {

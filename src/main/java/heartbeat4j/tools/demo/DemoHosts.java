@@ -82,6 +82,17 @@ final class DemoHosts implements AutoCloseable {
     return process;
   }
 
+  /** Starts a main class of this program on the host, like {@link #startInBackground}. */
+  Process startJava(String host, String... classAndArguments) throws IOException {
+    List<String> command = new ArrayList<>(List.of("run", host));
+    command.add(Path.of(System.getProperty("java.home"), "bin/java").toString());
+    command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:-UsePerfData"));
+    command.add("--enable-native-access=ALL-UNNAMED");
+    command.addAll(List.of("-cp", System.getProperty("java.class.path")));
+    command.addAll(List.of(classAndArguments));
+    return startInBackground(command.toArray(String[]::new));
+  }
+
   private HelperProcess hostsScript(String... arguments) {
     List<String> command = new ArrayList<>(List.of("bash", script.toString()));
     command.addAll(List.of(arguments));

@@ -20,7 +20,8 @@ final class DemoNarration {
               it -> "declares " + it.peer() + " dead, because its heartbeats are overdue",
           EventKind.GROUP_ACQUIRED, DemoNarration::describeAcquisition,
           EventKind.GROUP_RELEASED, DemoNarration::describeRelease,
-          EventKind.ADDRESS_ANNOUNCED, _ -> "announces the virtual IP to the network");
+          EventKind.ADDRESS_ANNOUNCED, _ -> "announces the virtual IP to the network",
+          EventKind.CLIENTS_PROMPTED, _ -> "has prompted the TCP client with a tickle ACK");
 
   private DemoNarration() {}
 
