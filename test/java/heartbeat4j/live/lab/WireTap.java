@@ -231,4 +231,23 @@ public final class WireTap {
     throw new AssertionError(
         survivor.name() + " has not said how " + silent.name() + " was fenced");
   }
+
+  /**
+   * Waits until the host has sent its lists of connections in three further seconds, by which time
+   * its peers have requested and received what they lacked.
+   */
+  public void awaitConnectionLists(Lab lab, LabHost host) {
+    int before = captured().size();
+    lab.await(
+        host.name() + " has sent its lists of connections",
+        () ->
+            captured().stream()
+                    .skip(before)
+                    .filter(it -> it.isFrom(host))
+                    .filter(it -> it.message().body().equals(new Body.Custom("NS_h4j_clients")))
+                    .map(it -> (long) it.at())
+                    .distinct()
+                    .count()
+                >= 3);
+  }
 }

@@ -95,7 +95,9 @@ final class ClientPrompter implements AutoCloseable {
 
     /** A client that has not yet learnt the new MAC address would answer to the previous owner. */
     void begin(int waitedMillis) {
-      if (announced.contains(address) || waitedMillis >= ANNOUNCEMENT_MILLIS_MAX) {
+      if (announced.contains(address)
+          || waitedMillis >= ANNOUNCEMENT_MILLIS_MAX
+          || copies.pagesOf(address).isEmpty()) {
         run(0);
       } else {
         schedule(1, () -> begin(waitedMillis + 1));
