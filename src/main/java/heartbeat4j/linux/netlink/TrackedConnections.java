@@ -146,14 +146,16 @@ public final class TrackedConnections {
         entry -> {
           Map<Integer, byte[]> attributes = entry.attributes(FIXED_BYTES);
           int status = ByteBuffer.wrap(attributes.getOrDefault(STATUS, bigEndianBytes(0))).getInt();
-          if ((status & ANSWERED_AND_TRANSLATED) == ANSWERED_AND_TRANSLATED
-              && !isClosing(attributes)
-              && parseTuple(attributes, ORIGINAL, IPPROTO_TCP).orElse(null)
-                  instanceof Tuple original
-              && parseTuple(attributes, REPLY, IPPROTO_TCP).orElse(null) instanceof Tuple reply) {
+          if ((status & ANSWERED_AND_TRANSLATED) != ANSWERED_AND_TRANSLATED
+              || isClosing(attributes)) {
+            return;
+          }
+          Optional<Tuple> original = parseTuple(attributes, ORIGINAL, IPPROTO_TCP);
+          Optional<Tuple> reply = parseTuple(attributes, REPLY, IPPROTO_TCP);
+          if (original.isPresent() && reply.isPresent()) {
             consumer.accept(
-                new TcpConnection(original.destination(), original.source()),
-                reply.source().getAddress());
+                new TcpConnection(original.get().destination(), original.get().source()),
+                reply.get().source().getAddress());
           }
         });
   }

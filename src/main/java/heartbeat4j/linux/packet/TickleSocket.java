@@ -97,7 +97,7 @@ public final class TickleSocket implements AutoCloseable {
             .putShort((short) connection.local().getPort())
             .putShort((short) connection.remote().getPort())
             .putLong(0) // the sequence and acknowledgement numbers
-            .put((byte) (TCP_HEADER_BYTES / 4 << 4))
+            .put((byte) ((TCP_HEADER_BYTES / 4) << 4))
             .put(kind.flags)
             .putShort(WINDOW);
     byte[] protocolAndLength = {0, TCP, 0, TCP_HEADER_BYTES};

@@ -41,7 +41,7 @@ class OpenEnumTest {
     assertTexts(
         "starting,runs,ended,given up,armed,not armed,not fed,not used,ready,"
             + "not operational,unsafe,listening,not listening,retrying,inconclusive,"
-            + "at risk,unusable,not writable,not loaded,unfinished,in use",
+            + "at risk,unusable,not writable,not loaded,unfinished,in use,incomplete",
         HelperStatus.values());
   }
 
