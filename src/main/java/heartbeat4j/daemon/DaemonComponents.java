@@ -329,11 +329,13 @@ final class DaemonComponents implements LinkListener {
       return;
     }
     LinkName link = new LinkName(packet.link());
+    // Lists of connections have their own share of the queue, so they never displace a heartbeat.
+    boolean isList = ClientRecovery.looksLikeListPacket(bytes);
     boolean queued =
         context
             .eventLoop()
             .offerPacket(
-                packet.sender(),
+                isList ? clientRecovery : packet.sender(),
                 bytes.length,
                 engine ->
                     engine.onPacket(
@@ -342,7 +344,7 @@ final class DaemonComponents implements LinkListener {
                         link,
                         packet.sender().getHostAddress(),
                         result -> notifySilentPeerDiagnosis(result, packet.sender())));
-    if (!queued) {
+    if (!queued && !isList) {
       onFlooded(link, packet.sender());
     }
   }

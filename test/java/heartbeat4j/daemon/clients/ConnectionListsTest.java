@@ -97,11 +97,11 @@ class ConnectionListsTest {
   }
 
   @Test
-  void failedReadRemovesNoConnection() {
+  void listKeepsItsConnectionsDuringAReleaseOrAfterAFailedRead() {
     deliver(update(connections(V4, 0, 100)));
 
     owner.beginUpdate(Set.of(V4));
-    owner.finishUpdate(/* complete= */ false);
+    owner.finishUpdate(Set.of(V4));
     deliver(takeMessages());
 
     assertCopy(V4, connections(V4, 0, 100));
@@ -112,7 +112,7 @@ class ConnectionListsTest {
     deliver(update(connections(V4, 0, 100)));
 
     owner.beginUpdate(Set.of());
-    owner.finishUpdate(/* complete= */ true);
+    owner.finishUpdate(Set.of());
     deliver(takeMessages());
 
     assertCopy(V4, connections(V4, 0, 100));
@@ -158,7 +158,7 @@ class ConnectionListsTest {
   private List<ListMessage> update(List<TcpConnection> open) {
     owner.beginUpdate(Set.of(V4, V6));
     open.forEach(owner::onOpen);
-    owner.finishUpdate(/* complete= */ true);
+    owner.finishUpdate(Set.of());
     return takeMessages();
   }
 

@@ -127,6 +127,20 @@ class ClientRecoveryIT {
     awaitBothEndsReset();
   }
 
+  @Test
+  void reloadThatGivesAnAddressToAGroupOnAnotherNodePromptsItsClients() {
+    connect(CLIENT_V6, V6, PORT);
+    awaitCopies();
+
+    for (LabHost host : cluster.lab.hosts()) {
+      String lines = "primary %s/24/eth0 Svc::p\nsecondary Svc::s IPv6addr::%s/64/eth0\n";
+      host.write("ha.d/haresources", "rw-r--r--", lines.formatted(V4, V6));
+      host.command("ha", "reload").mustSucceed();
+    }
+
+    awaitClientErrors();
+  }
+
   private void connect(String from, String address, int port) {
     clients.connect(client, from, new InetSocketAddress(address, port), listener, COUNT);
   }

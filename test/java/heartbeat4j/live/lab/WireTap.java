@@ -2,6 +2,7 @@ package heartbeat4j.live.lab;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 
+import heartbeat4j.daemon.clients.ClientRecovery;
 import heartbeat4j.protocol.model.Generation;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.message.Body;
@@ -244,7 +245,7 @@ public final class WireTap {
             captured().stream()
                     .skip(before)
                     .filter(it -> it.isFrom(host))
-                    .filter(it -> it.message().body().equals(new Body.Custom("NS_h4j_clients")))
+                    .filter(it -> ClientRecovery.looksLikeListPacket(it.packet()))
                     .map(it -> (long) it.at())
                     .distinct()
                     .count()

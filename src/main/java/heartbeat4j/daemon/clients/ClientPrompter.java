@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.IntConsumer;
@@ -48,14 +49,15 @@ final class ClientPrompter implements AutoCloseable {
 
   private final ListCopies copies;
   private final BiConsumer<Notice.Level, String> log;
-  private final ScheduledExecutorService thread = Threads.scheduler(Threads.factory("clients"));
+  private final ScheduledExecutorService thread;
   private final Set<InetAddress> announced = ConcurrentHashMap.newKeySet();
 
   /** By address, the series of rounds that is in progress. */
   private final Map<InetAddress, Series> current = new ConcurrentHashMap<>();
 
-  ClientPrompter(ListCopies copies, BiConsumer<Notice.Level, String> log) {
+  ClientPrompter(ListCopies copies, ThreadFactory threads, BiConsumer<Notice.Level, String> log) {
     this.copies = copies;
+    this.thread = Threads.scheduler(threads);
     this.log = log;
   }
 

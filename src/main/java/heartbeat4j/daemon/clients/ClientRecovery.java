@@ -22,6 +22,8 @@ import heartbeat4j.protocol.model.step.Action;
 import heartbeat4j.protocol.model.step.Role;
 import heartbeat4j.protocol.model.step.StateChange;
 import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -39,6 +41,10 @@ import java.util.stream.Collectors;
 public final class ClientRecovery implements AutoCloseable {
   private static final Body.Custom MESSAGE = new Body.Custom("NS_h4j_clients");
   private static final String FIELD = "list";
+
+  /** The marker and the first field of a netstring packet with that message. */
+  private static final byte[] PACKET_START =
+      "###\n19:(0)t=NS_h4j_clients,".getBytes(StandardCharsets.US_ASCII);
 
   private final DaemonContext context;
   private final Consumer<HistoryEvent> history;
@@ -63,32 +69,47 @@ public final class ClientRecovery implements AutoCloseable {
   public ClientRecovery(DaemonContext context, Consumer<HistoryEvent> history) {
     this.context = context;
     this.history = history;
-    this.prompter = new ClientPrompter(copies, context::log);
+    this.prompter = new ClientPrompter(copies, context.prioritizedThreads("clients"), context::log);
     publisher.start();
   }
 
   /** Follows a reload that adds addresses to a running group, or removes some. */
   public void onConfigurationChanged() {
     copies.removeIf(address -> !context.isVirtualIp(address));
-    running.values().forEach(publisher::remove);
+    Set<InetAddress> before = runningAddresses();
     running.replaceAll((group, _) -> addressesOf(group));
-    running.values().forEach(publisher::add);
+    running.forEach((group, addresses) ->
+        addresses.stream().filter(it -> !before.contains(it)).forEach(it -> serve(group, it)));
+    forgetUnlessRunning(before);
   }
 
   public void onRoleChanged(Action.NotifyRole change) {
     GroupName group = change.group();
     if (change.role() == Role.MASTER && context.options().manageResources()) {
-      Set<InetAddress> addresses = addressesOf(group);
-      running.put(group, addresses);
+      running.put(group, addressesOf(group));
       stopped.remove(group);
-      publisher.add(addresses);
-      addresses.forEach(it -> prompter.prompt(it, count -> recordPrompts(group, it, count)));
+      running.get(group).forEach(it -> serve(group, it));
     } else if (running.containsKey(group)) {
-      Set<InetAddress> addresses = running.remove(group);
-      stopped.put(group, addresses);
-      publisher.remove(addresses);
-      addresses.forEach(prompter::cancel);
+      stopped.put(group, running.remove(group));
+      forgetUnlessRunning(stopped.get(group));
     }
+  }
+
+  private void serve(GroupName group, InetAddress address) {
+    publisher.add(address);
+    prompter.prompt(address, count -> recordPrompts(group, address, count));
+  }
+
+  /** Groups can share an address. */
+  private void forgetUnlessRunning(Set<InetAddress> addresses) {
+    Set<InetAddress> unused = new HashSet<>(addresses);
+    unused.removeAll(runningAddresses());
+    unused.forEach(publisher::remove);
+    unused.forEach(prompter::cancel);
+  }
+
+  private Set<InetAddress> runningAddresses() {
+    return running.values().stream().flatMap(Set::stream).collect(Collectors.toSet());
   }
 
   private Set<InetAddress> addressesOf(GroupName name) {
@@ -117,18 +138,23 @@ public final class ClientRecovery implements AutoCloseable {
 
   /** Notes the groups that this node begins to release. */
   public void onStep(List<StateChange> changes) {
-    boolean releases = false;
     for (StateChange change : changes) {
       if (change instanceof StateChange.OwnerChanged it) {
-        releases |= !it.acquired();
-        it.groups().forEach(handedOver::remove);
-        if (!it.acquired() && it.peer().isPresent()) {
-          handedOver.addAll(it.groups());
-        }
+        onOwnerChanged(it);
       }
     }
-    if (releases) {
-      publisher.readBeforeRelease();
+  }
+
+  private void onOwnerChanged(StateChange.OwnerChanged change) {
+    Set<InetAddress> addresses = new HashSet<>();
+    change.groups().forEach(group -> addresses.addAll(running.getOrDefault(group, Set.of())));
+    change.groups().forEach(handedOver::remove);
+    if (change.acquired()) {
+      // A group that is acquired again before it has stopped gets no new role.
+      addresses.forEach(publisher::add);
+    } else {
+      publisher.beginRelease(addresses);
+      change.peer().ifPresent(_ -> handedOver.addAll(change.groups()));
     }
   }
 
@@ -146,6 +172,12 @@ public final class ClientRecovery implements AutoCloseable {
     if (!moved.isEmpty()) {
       prompter.scheduleReset(moved);
     }
+  }
+
+  /** Whether an unverified packet claims to be a list message; for choosing its queue only. */
+  public static boolean looksLikeListPacket(byte[] packet) {
+    int length = PACKET_START.length;
+    return packet.length >= length && Arrays.equals(packet, 0, length, PACKET_START, 0, length);
   }
 
   /** Handles an authenticated message from a cluster node. */

@@ -30,6 +30,7 @@ final class ListPublisher implements AutoCloseable {
 
   private final Consumer<ListMessage> sender;
   private final Set<InetAddress> addresses = ConcurrentHashMap.newKeySet();
+  private final Set<InetAddress> releasing = ConcurrentHashMap.newKeySet();
   private final BlockingQueue<Runnable> tasks = new ArrayBlockingQueue<>(TASKS_MAX);
   private final OwnLists lists = new OwnLists();
   private final Thread thread =
@@ -51,18 +52,24 @@ final class ListPublisher implements AutoCloseable {
   }
 
   /** The first read follows within the interval, and so does not compete with the takeover. */
-  void add(Set<InetAddress> owned) {
-    addresses.addAll(owned);
+  void add(InetAddress owned) {
+    addresses.add(owned);
+    releasing.remove(owned);
   }
 
-  void remove(Set<InetAddress> released) {
-    addresses.removeAll(released);
+  void remove(InetAddress released) {
+    addresses.remove(released);
   }
 
-  /** Reads at once, so that the next owner also learns of the newest connections. */
-  void readBeforeRelease() {
-    Set<InetAddress> owned = Set.copyOf(addresses);
-    tasks.offer(() -> read(owned));
+  /**
+   * Reads at once, so that the next owner also learns of the newest connections. These lists then
+   * only grow: a stopping service closes its sockets even if the clients cannot be reached.
+   */
+  void beginRelease(Set<InetAddress> released) {
+    if (releasing.addAll(released)) {
+      Set<InetAddress> owned = Set.copyOf(addresses);
+      tasks.offer(() -> read(owned));
+    }
   }
 
   void onRequest(ListMessage request) {
@@ -115,7 +122,7 @@ final class ListPublisher implements AutoCloseable {
       String source = hasSockets ? "the connections that NAT forwards" : "the TCP sockets";
       return Optional.of("cannot list %s: %s".formatted(source, e.getMessage()));
     } finally {
-      lists.finishUpdate(hasSockets);
+      lists.finishUpdate(hasSockets ? Set.copyOf(releasing) : owned);
     }
     return Optional.of(lists.unlistedCount())
         .filter(count -> count > 0)

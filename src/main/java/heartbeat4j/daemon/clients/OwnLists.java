@@ -52,10 +52,14 @@ final class OwnLists {
     }
   }
 
-  /** See {@link ConnectionList#finishUpdate}. */
-  void finishUpdate(boolean complete) {
+  /**
+   * Removes the connections that were not reported, and queues the messages.
+   *
+   * @param onlyGrowing the addresses whose lists keep those connections
+   */
+  void finishUpdate(Set<InetAddress> onlyGrowing) {
     lists.forEach((address, list) -> {
-      queuePages(address, 0, list.finishUpdate(complete));
+      queuePages(address, 0, list.finishUpdate(!onlyGrowing.contains(address)));
       emptyUpdates.put(address, list.size() > 0 ? 0 : emptyUpdates.getOrDefault(address, 0) + 1);
       if (emptyUpdates.get(address) <= EMPTY_SUMMARIES) {
         for (int i = 0; i == 0 || i < list.pageCount(); i += ConnectionList.SUMMARY_PAGES) {

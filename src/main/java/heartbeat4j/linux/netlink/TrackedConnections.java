@@ -44,6 +44,10 @@ public final class TrackedConnections {
   private static final int TCP = 1;
   private static final int STATE = 1;
   private static final int ESTABLISHED = 3;
+
+  /** One end has closed its direction, and may still wait for an answer. */
+  private static final int CLOSE_WAIT = 5;
+
   private static final int MARK = 8;
   private static final int MARK_MASK = 21;
   private static final Duration WAIT = Duration.ofSeconds(5);
@@ -84,7 +88,7 @@ public final class TrackedConnections {
         entry -> {
           Map<Integer, byte[]> attributes = entry.attributes(FIXED_BYTES);
           byte[] entryMark = attributes.get(MARK);
-          if (entryMark != null && !isClosing(attributes)) {
+          if (entryMark != null && tcpState(attributes) <= ESTABLISHED) {
             open.merge(ByteBuffer.wrap(entryMark).getInt(), 1, Integer::sum);
           }
         });
@@ -147,7 +151,7 @@ public final class TrackedConnections {
           Map<Integer, byte[]> attributes = entry.attributes(FIXED_BYTES);
           int status = ByteBuffer.wrap(attributes.getOrDefault(STATUS, bigEndianBytes(0))).getInt();
           if ((status & ANSWERED_AND_TRANSLATED) != ANSWERED_AND_TRANSLATED
-              || isClosing(attributes)) {
+              || tcpState(attributes) > CLOSE_WAIT) {
             return;
           }
           Optional<Tuple> original = parseTuple(attributes, ORIGINAL, IPPROTO_TCP);
@@ -196,10 +200,10 @@ public final class TrackedConnections {
     }
   }
 
-  /** Returns whether a TCP connection is closing, from its first FIN on. */
-  private static boolean isClosing(Map<Integer, byte[]> attributes) {
+  /** The states are numbered from the handshake to the close; other protocols have 0. */
+  private static int tcpState(Map<Integer, byte[]> attributes) {
     byte[] state = nested(nested(attributes, PROTOCOL), TCP).getOrDefault(STATE, new byte[0]);
-    return state.length == 1 && state[0] > ESTABLISHED;
+    return state.length == 1 ? state[0] : 0;
   }
 
   private static NetlinkSocket openSocket() throws IOException {
