@@ -45,7 +45,7 @@ final class ClientPrompter implements AutoCloseable {
   private static final int ANNOUNCEMENT_MILLIS_MAX = 100;
 
   /** Lets the new owner go first, if both share their CPUs or a link. */
-  private static final Duration RESET_DELAY = Duration.ofMillis(500);
+  private static final Duration RESET_DELAY = Duration.ofMillis(1500);
 
   private final ListCopies copies;
   private final BiConsumer<Notice.Level, String> log;
