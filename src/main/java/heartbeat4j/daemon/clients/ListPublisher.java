@@ -1,6 +1,8 @@
 package heartbeat4j.daemon.clients;
 
 import heartbeat4j.linux.Libc;
+import heartbeat4j.linux.netlink.InterfaceAddress;
+import heartbeat4j.linux.netlink.Netlink;
 import heartbeat4j.linux.netlink.TcpSockets;
 import heartbeat4j.linux.threads.Threads;
 import java.io.IOException;
@@ -13,6 +15,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /** Reads the connections of this node's addresses and sends their lists, on its own thread. */
 final class ListPublisher implements AutoCloseable {
@@ -27,6 +30,9 @@ final class ListPublisher implements AutoCloseable {
 
   /** Further requests are dropped, and repeated after the next summary. */
   private static final int TASKS_MAX = 1024;
+
+  /** The same in every network namespace. */
+  private static final int LOOPBACK_INDEX = 1;
 
   private final Consumer<ListMessage> sender;
   private final Set<InetAddress> addresses = ConcurrentHashMap.newKeySet();
@@ -115,7 +121,12 @@ final class ListPublisher implements AutoCloseable {
   private Optional<String> updateLists(Set<InetAddress> owned) {
     boolean hasSockets = false;
     try {
-      TcpSockets.forEachOpen(lists::onOpen);
+      Set<InetAddress> permanent = readLoopbackAddresses();
+      TcpSockets.forEachOpen(connection -> {
+        if (!permanent.contains(connection.local().getAddress())) {
+          lists.onOpen(connection);
+        }
+      });
       hasSockets = true;
       TranslatedConnections.forEachEndingHere(owned, lists::onOpen);
     } catch (IOException e) {
@@ -128,6 +139,19 @@ final class ListPublisher implements AutoCloseable {
         .filter(count -> count > 0)
         .map(count ->
             "%d connections exceed the limit of %d".formatted(count, Pages.CONNECTIONS_MAX));
+  }
+
+  /**
+   * A real server of a load balancer with direct routing keeps the virtual IP on its loopback
+   * interface. Its connections can survive a move, and a prompt would end them.
+   */
+  private static Set<InetAddress> readLoopbackAddresses() throws IOException {
+    try (Netlink netlink = Netlink.open()) {
+      return netlink.listAddresses().orThrow().stream()
+          .filter(it -> it.index() == LOOPBACK_INDEX)
+          .map(InterfaceAddress::address)
+          .collect(Collectors.toUnmodifiableSet());
+    }
   }
 
   @Override
