@@ -51,6 +51,7 @@ final class ClientPrompter implements AutoCloseable {
   private final BiConsumer<Notice.Level, String> log;
   private final ScheduledExecutorService thread;
   private final Set<InetAddress> announced = ConcurrentHashMap.newKeySet();
+  private final Set<InetAddress> awaitingReset = ConcurrentHashMap.newKeySet();
 
   /** By address, the series of rounds that is in progress. */
   private final Map<InetAddress, Series> current = new ConcurrentHashMap<>();
@@ -167,7 +168,9 @@ final class ClientPrompter implements AutoCloseable {
     var _ = thread.schedule(work, delayMillis, TimeUnit.MILLISECONDS);
   }
 
+  /** The addresses have moved to another node. */
   void scheduleReset(Set<InetAddress> moved) {
+    awaitingReset.addAll(moved);
     schedule(RESET_DELAY.toMillis(), () -> reset(moved));
   }
 
@@ -175,7 +178,7 @@ final class ClientPrompter implements AutoCloseable {
    * Resets this host's connections of the addresses, unless it has them. A real server of the load
    * balancer keeps the virtual IP on its loopback interface, and its connections survive.
    */
-  void reset(Set<InetAddress> moved) {
+  private void reset(Set<InetAddress> moved) {
     try {
       Set<InetAddress> gone = new HashSet<>(moved);
       readHostAddresses().forEach(own -> gone.remove(own.address()));
@@ -187,6 +190,7 @@ final class ClientPrompter implements AutoCloseable {
       log.accept(
           Notice.Level.INFO, "Cannot reset the connections of moved addresses: " + e.getMessage());
     }
+    awaitingReset.removeAll(moved);
   }
 
   private static List<InterfaceAddress> readHostAddresses() throws IOException {
@@ -195,8 +199,12 @@ final class ClientPrompter implements AutoCloseable {
     }
   }
 
+  /** Ends the prompts, and performs the scheduled resets at once. */
   @Override
   public void close() {
     thread.shutdownNow();
+    if (!awaitingReset.isEmpty()) {
+      reset(Set.copyOf(awaitingReset));
+    }
   }
 }

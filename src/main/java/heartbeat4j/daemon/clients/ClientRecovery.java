@@ -235,14 +235,12 @@ public final class ClientRecovery implements AutoCloseable {
                 reason + "; a failover would not prompt their clients"));
   }
 
-  /** A daemon that shuts down does not see its groups run again, so it relies on their handover. */
+  /** A daemon that shuts down may not see its groups run again, so it relies on their handover. */
   @Override
   public void close() {
     publisher.close();
-    prompter.close();
     stopped.keySet().retainAll(handedOver);
-    if (!stopped.isEmpty()) {
-      prompter.reset(stopped.values().stream().flatMap(Set::stream).collect(Collectors.toSet()));
-    }
+    stopped.values().forEach(prompter::scheduleReset);
+    prompter.close();
   }
 }
