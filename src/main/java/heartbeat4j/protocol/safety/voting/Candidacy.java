@@ -579,7 +579,8 @@ public final class Candidacy {
   }
 
   private void evaluateReleasing(Moment now, boolean mayKeep) {
-    if (claim.areAllGroupsStopped()) {
+    // After a reload, its resources may still run in their former group.
+    if (claim.areAllGroupsStopped() && !bundle().anyGroupMatches(resources::hasIncomingResources)) {
       handoverUntil = now.plus(HANDOVER_TIMEOUT);
       applyTransition(
           now,
