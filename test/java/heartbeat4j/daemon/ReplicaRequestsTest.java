@@ -157,7 +157,8 @@ class ReplicaRequestsTest {
   @Test
   void moveGoesOnAfterTheChecksOfAllDatabases() {
     ControlAnswer begun = ControlAnswer.Ok.of();
-    requests.checkReplicas(List.of("one", "other"), answers::add, () -> answers.add(begun));
+    requests.checkReplicas(
+        List.of("one", "other"), Optional.empty(), answers::add, () -> answers.add(begun));
 
     replies.getFirst().accept(new Reply(Result.SUCCEEDED, ""));
     assertEquals(List.of(), answers);
@@ -168,7 +169,8 @@ class ReplicaRequestsTest {
 
   @Test
   void moveIsRefusedIfTheChecksOfOneDatabaseDoNotEnd() {
-    requests.checkReplicas(List.of("one", "other"), answers::add, () -> fail("the move goes on"));
+    requests.checkReplicas(
+        List.of("one", "other"), Optional.empty(), answers::add, () -> fail("the move goes on"));
 
     replies.getFirst().accept(new Reply(Result.FAILED, "too slow"));
     replies.getLast().accept(new Reply(Result.SUCCEEDED, ""));

@@ -259,7 +259,10 @@ final class ControlDispatcher implements ControlHandler {
             change.accept(engine);
           } else {
             replicaRequests.checkReplicas(
-                moved, pending::reply, () -> continueWith(pending, change));
+                moved,
+                ReplicaRequests.findTarget(pending.request(), context.configuration().self()),
+                pending::reply,
+                () -> continueWith(pending, change));
           }
         });
   }

@@ -60,6 +60,11 @@ final class RealReplicationHost implements ReplicationHost {
       }
 
       @Override
+      public boolean isBarred(GroupName group) {
+        return engine.failsConfiguredRequiredCheck(group);
+      }
+
+      @Override
       public boolean isGivingUp(GroupName group, Resource resource) {
         return managesResources && engine.isGivingUp(group, resource);
       }

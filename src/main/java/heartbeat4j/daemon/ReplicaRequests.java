@@ -97,7 +97,7 @@ final class ReplicaRequests {
         Stream.concat(Stream.of(firstLines), Stream.of(text)).filter(it -> !it.isEmpty()).toList());
   }
 
-  /** The databases that the request may move to their synchronous replicas. */
+  /** The databases that the request may move to one of their replicas. */
   static List<String> findMovedDatabases(StatusDocument status, ControlRequest.MayMove request) {
     return status.databases().stream()
         .filter(it -> it.record().filter(roles -> mayMove(status, request, it, roles)).isPresent())
@@ -114,7 +114,8 @@ final class ReplicaRequests {
       case ControlRequest.Standby _ -> roles.primary().equals(status.self());
       case ControlRequest.Takeover _ -> roles.replica().equals(Optional.of(status.self()));
       case ControlRequest.Move move ->
-          roles.replica().equals(Optional.of(nodeNamed(status, move.node())))
+          !roles.primary().equals(nodeNamed(status, move.node()))
+              && database.findMember(nodeNamed(status, move.node())).isPresent()
               && status
                   .findGroup(move.group())
                   .filter(it -> it.name().equals(database.group()))
@@ -122,6 +123,13 @@ final class ReplicaRequests {
       case ControlRequest.Administer setting ->
           isStandby(setting) && roles.primary().equals(nodeNamed(status, setting.target()));
     };
+  }
+
+  /** The node that the request names as the next owner. */
+  static Optional<NodeName> findTarget(ControlRequest request, NodeName self) {
+    return request instanceof ControlRequest.Move move
+        ? Optional.of(move.node().isEmpty() ? self : NodeName.of(move.node()))
+        : Optional.empty();
   }
 
   static boolean isStandby(ControlRequest.Administer setting) {
@@ -136,13 +144,17 @@ final class ReplicaRequests {
   }
 
   /** Goes on once the replicas of all these databases have repeated their checks, or refuses. */
-  void checkReplicas(List<String> databases, Consumer<ControlAnswer> refuse, Runnable goOn) {
+  void checkReplicas(
+      List<String> databases,
+      Optional<NodeName> target,
+      Consumer<ControlAnswer> refuse,
+      Runnable goOn) {
     Set<String> awaited = new HashSet<>(databases);
     for (String database : databases) {
       var _ =
           rules.submit(
               database,
-              new ReplicationRequest.CheckReplica(),
+              new ReplicationRequest.CheckReplica(target),
               reply -> {
                 if (reply.result() != ReplicationRequest.Result.SUCCEEDED) {
                   refuse.accept(new ControlAnswer.Refused(reply.text()));

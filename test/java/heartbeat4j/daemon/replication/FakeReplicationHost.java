@@ -130,6 +130,11 @@ final class FakeReplicationHost implements ReplicationHost, CoreState {
   }
 
   @Override
+  public boolean isBarred(GroupName group) {
+    return false;
+  }
+
+  @Override
   public boolean isGivingUp(GroupName group, Resource resource) {
     return false;
   }

@@ -126,6 +126,7 @@ class ReplicationManagerTest {
           bobsCopy = new StoredCopy(2, ballot, ballot, Optional.of(record));
       case ReplicationMessage.Answer _,
           ReplicationMessage.Report _,
+          ReplicationMessage.MoveTarget _,
           ReplicationMessage.CheckRequest _,
           ReplicationMessage.CheckAnswer _ -> {
         return;

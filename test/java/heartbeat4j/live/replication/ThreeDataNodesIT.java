@@ -28,7 +28,6 @@ class ThreeDataNodesIT extends SharedDatabaseLab {
     LabHost second = replica();
     LabHost third = third();
     awaitOutput(third, "ha status -v", third.name() + " replica streaming");
-    assertOutput(first, "ha move " + VIP + " " + third.name(), 1, third.name());
 
     printOutage("first power cut", first::powerCut);
     awaitOutput(
@@ -123,6 +122,17 @@ class ThreeDataNodesIT extends SharedDatabaseLab {
     copyTo(ahead);
     cluster.powerOn(former);
     copyTo(former);
+  }
+
+  @Test
+  @Order(6)
+  void moveReachesTheAsynchronousReplica() {
+    LabHost target = third();
+    awaitOutput(target, "ha status -v", target.name() + " replica streaming");
+
+    sh(primary(), "ha move --wait " + VIP + " " + target.name());
+
+    client.awaitCommit(target.address());
   }
 
   /** Cuts the primary's power when only that asynchronous replica has the end of its log. */

@@ -5,10 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.config.DefaultPolicy;
+import heartbeat4j.protocol.model.CheckName;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.message.HealthPenalty;
+import heartbeat4j.protocol.model.policy.Check;
 import heartbeat4j.protocol.model.policy.Failback;
 import heartbeat4j.protocol.model.policy.GroupMoves;
+import heartbeat4j.protocol.model.policy.HealthRules;
 import heartbeat4j.protocol.model.policy.Policy;
 import heartbeat4j.protocol.model.policy.Tiebreaker;
 import heartbeat4j.protocol.model.resource.Group;
@@ -20,11 +23,16 @@ import heartbeat4j.protocol.ownership.ClusterSnapshot.Claim;
 import heartbeat4j.protocol.ownership.ClusterSnapshot.Member;
 import heartbeat4j.protocol.ownership.ClusterSnapshot.Presence;
 import heartbeat4j.protocol.plan.Plan.Effect;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The cases that the comparison with the simulator does not reach. */
@@ -101,6 +109,40 @@ class PlannerTest {
             new Plan.Scripts(N0, Verb.STOP, line.name(), List.of(db, disk)),
             new Plan.Scripts(N0, Verb.START, renamed.name(), List.of(changed, db))),
         plan.steps());
+  }
+
+  /** That is the state of an asynchronous replica. */
+  @Test
+  void barredNodePreventsAPlanOnlyIfTheRequiredChecksChange() throws NoPlanException {
+    Policy unchecked = policy(3, 1, 0);
+    Group line = unchecked.groups().getFirst();
+    var check =
+        new Check(
+            new CheckName("replica:15/main"),
+            1,
+            1,
+            OptionalInt.empty(),
+            List.of(line.name()),
+            /* required= */ true);
+    var health = new HealthRules(List.of(check), List.of(), Duration.ZERO, Optional.empty());
+    Policy before = unchecked.toBuilder().health(health).build();
+    Resource added = Resource.parse("nginx");
+    Group longer =
+        new Group(
+            line.name(), N0, Stream.concat(line.resources().stream(), Stream.of(added)).toList());
+    Policy after = before.toBuilder().groups(List.of(longer)).build();
+    ClusterSnapshot healthy = snapshot(before, Group::preferredNode);
+    List<Member> members = new ArrayList<>(healthy.members());
+    var barred = new HealthPenalty(0, new TreeMap<>(Map.of(line.name(), HealthPenalty.BARRED)));
+    members.set(2, new Member(N2, Presence.UP, false, barred, false));
+    var snapshot =
+        new ClusterSnapshot(before, members, healthy.claims(), List.of(), 0, true, List.of());
+
+    Plan plan = plan(snapshot, new Change.Reload(after));
+
+    assertEquals(
+        List.of(new Plan.Scripts(N0, Verb.START, line.name(), List.of(added))), plan.steps());
+    assertThrows(NoPlanException.class, () -> plan(snapshot, new Change.Reload(unchecked)));
   }
 
   @Test

@@ -104,7 +104,7 @@ class CurrentReplicaTest {
         .orElseThrow()
         .setAvoidedMembers(
             new ReplicationEvent.AvoidedMembersChanged(
-                Set.of(carol), List.of(), /* givingUp= */ false));
+                Set.of(carol), List.of(), /* givingUp= */ false, /* barred= */ false));
 
     assertCurrentFor(5, bob);
   }

@@ -76,7 +76,8 @@ public final class DatabaseDaemon implements DaemonHost {
         new ReplicationEvent.AvoidedMembersChanged(
             engine.standbyNodes(),
             engine.unhealthyNodes(ReplicatedGroup.NAME),
-            engine.isGivingUp(ReplicatedGroup.NAME, ReplicatedGroup.RESOURCE)));
+            engine.isGivingUp(ReplicatedGroup.NAME, ReplicatedGroup.RESOURCE),
+            engine.failsConfiguredRequiredCheck(ReplicatedGroup.NAME)));
     if (reloaded || !engine.generation().equals(generation)) {
       generation = engine.generation();
       eligibility.ifPresent(this::reportEligibility);

@@ -19,6 +19,7 @@ import heartbeat4j.sim.world.World;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -125,7 +126,7 @@ class MoveCheckTest {
         .member(machine.name())
         .orElseThrow()
         .submit(
-            new ReplicationRequest.CheckReplica(),
+            new ReplicationRequest.CheckReplica(Optional.of(bob.name())),
             30 * SECOND,
             reply -> {
               results.add(reply.result());

@@ -516,6 +516,11 @@ public final class Engine implements EventLoop.Driven {
     return node.unhealthyNodes(group);
   }
 
+  /** See {@link Node#failsConfiguredRequiredCheck}. */
+  public boolean failsConfiguredRequiredCheck(GroupName group) {
+    return node.failsConfiguredRequiredCheck(group);
+  }
+
   /** Whether this node is stopping the group, or would, so that another node can have it. */
   public boolean isGivingUp(GroupName group, Resource resource) {
     return !node.wantsGroup(group) && node.isEnabledAndManaged(group, resource);

@@ -18,6 +18,9 @@ public interface CoreState {
 
   List<NodeName> unhealthyNodes(GroupName group);
 
+  /** Whether a required check in ha.cf keeps the group off this node. */
+  boolean isBarred(GroupName group);
+
   /** Whether this node is stopping the group, or would, so that another node can have it. */
   boolean isGivingUp(GroupName group, Resource resource);
 

@@ -120,7 +120,8 @@ public final class ReplicationManager implements AutoCloseable {
           new ReplicationEvent.AvoidedMembersChanged(
               core.standbyNodes(),
               core.unhealthyNodes(group),
-              core.isGivingUp(group, runner.resource())));
+              core.isGivingUp(group, runner.resource()),
+              core.isBarred(group)));
       runner.setCommonReplica(findCommonReplica(group, core));
       if (rejoined) {
         runner.reportEligibility();

@@ -6,6 +6,7 @@ import java.util.regex.Pattern;
 
 /** The name of a health check, as given in ha.cf: {@code chk_nginx}, {@code eth1}. */
 public record CheckName(String text) implements Comparable<CheckName> {
+  private static final String REPLICA_PREFIX = "replica:";
   private static final Pattern FORM = Pattern.compile("[!-~]{1,64}");
 
   public CheckName {
@@ -19,7 +20,12 @@ public record CheckName(String text) implements Comparable<CheckName> {
 
   /** The name of the check that is generated for a database instance, such as 15/main. */
   public static String ofReplica(String instance) {
-    return "replica:" + instance;
+    return REPLICA_PREFIX + instance;
+  }
+
+  /** Whether the name is one of {@link #ofReplica}. */
+  public static boolean isOfReplica(String text) {
+    return text.startsWith(REPLICA_PREFIX);
   }
 
   @Override

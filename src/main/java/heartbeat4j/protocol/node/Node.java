@@ -862,6 +862,11 @@ public final class Node implements ClusterView {
     return Stream.concat(self, others).toList();
   }
 
+  /** Whether a required check of the group fails here, other than those of its databases. */
+  public boolean failsConfiguredRequiredCheck(GroupName group) {
+    return condition.checks().failsConfiguredRequiredCheck(group);
+  }
+
   /** Whether this node owns the group, and is not giving it up. */
   public boolean owns(GroupName group) {
     return ownership.ownersByGroup().getOrDefault(group, List.of()).contains(policy.get().self());

@@ -2,6 +2,7 @@ package heartbeat4j.protocol.plan;
 
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.message.HealthPenalty;
+import heartbeat4j.protocol.model.policy.Check;
 import heartbeat4j.protocol.model.policy.Policy;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupName;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -107,7 +109,7 @@ public final class Planner {
             && current.moves() == policyAfter.moves()
             && current.health().monitors().equals(policyAfter.health().monitors());
     for (Member member : snapshot.members()) {
-      HealthPenalty penalty = member.penalty();
+      HealthPenalty penalty = withoutLastingBars(member.penalty());
       // An unhealthy group may take others along, whereas a weight counts only where set.
       boolean spreads =
           !sameGroups
@@ -122,6 +124,27 @@ public final class Planner {
     if (!snapshot.pingsBalanced()) {
       throw new NoPlanException("the nodes do not reach the same number of ping nodes");
     }
+  }
+
+  /**
+   * A node that is barred from a group, as an asynchronous replica is, stays so while the group's
+   * required checks remain the same.
+   */
+  private HealthPenalty withoutLastingBars(HealthPenalty penalty) {
+    SortedMap<GroupName, Integer> named = new TreeMap<>(penalty.named());
+    named
+        .keySet()
+        .removeIf(group ->
+            penalty.isBarredFrom(group)
+                && requiredChecks(snapshot.policy(), group)
+                    .equals(requiredChecks(policyAfter, group)));
+    return new HealthPenalty(penalty.others(), named);
+  }
+
+  private static List<Check> requiredChecks(Policy policy, GroupName group) {
+    return policy.health().checks().stream()
+        .filter(it -> it.required() && it.appliesTo(group))
+        .toList();
   }
 
   /** The model cannot distinguish a manual move from a delay that the reload may end. */

@@ -6,6 +6,7 @@ import heartbeat4j.protocol.replication.model.ReplicationAction;
 import heartbeat4j.protocol.replication.model.ReplicationMessage;
 import heartbeat4j.protocol.replication.model.ReplicationRecord;
 import heartbeat4j.protocol.replication.model.ReplicationRequest.Result;
+import heartbeat4j.protocol.replication.model.ServerCondition;
 import heartbeat4j.protocol.replication.model.UnmetCondition;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,6 +19,7 @@ import java.util.SequencedSet;
  * Makes the synchronous replica repeat its checks before a planned move, while the primary still
  * serves. The member with the request repeats a question until the replica has passed. A replica
  * that fails says so in its report and its required check, from which the move is refused as usual.
+ * If the target is another replica, the member first asks the primary to make that one synchronous.
  */
 final class MoveCheck {
   private static final Duration REPEAT = Duration.ofMillis(50);
@@ -32,12 +34,18 @@ final class MoveCheck {
 
   private final ReplicationContext context;
   private final EligibilityCheck eligibility;
+  private final OwnReport report;
   private final long seed;
 
   // On the member with the requests: all of them wait for the answer to the newest question.
   private final List<Long> requests = new ArrayList<>();
   private long question;
   private Moment askedAt = Moment.LONG_AGO;
+  private Moment giveUpAt = Moment.LONG_AGO;
+
+  /** The target of the move, until it has become the synchronous replica. */
+  private Optional<NodeName> awaited = Optional.empty();
+
   private Moment repeatAt = Moment.LONG_AGO;
   private Optional<NodeName> answeredBy = Optional.empty();
   private boolean passed;
@@ -48,14 +56,17 @@ final class MoveCheck {
   private long shownBy = Long.MAX_VALUE;
 
   /** The seed is random, so that no answer to an earlier daemon counts. */
-  MoveCheck(ReplicationContext context, EligibilityCheck eligibility, long seed) {
+  MoveCheck(ReplicationContext context, EligibilityCheck eligibility, OwnReport report, long seed) {
     this.context = context;
     this.eligibility = eligibility;
+    this.report = report;
     this.seed = seed;
   }
 
-  void add(Moment now, long request) {
+  void add(Moment now, long request, Optional<NodeName> target) {
     requests.add(request);
+    awaited = target.filter(it -> !replica().equals(Optional.of(it)));
+    giveUpAt = now.plus(CHECK_MAX);
     question = seed + request;
     askedAt = now;
     repeatAt = now;
@@ -105,7 +116,7 @@ final class MoveCheck {
   }
 
   void advance(Moment now) {
-    if (requests.isEmpty()) {
+    if (requests.isEmpty() || awaited.filter(it -> !awaitSynchronous(now, it)).isPresent()) {
       return;
     }
     Optional<NodeName> replica = replica().filter(this::isEligible);
@@ -118,7 +129,7 @@ final class MoveCheck {
     if (replica.isEmpty()
         || (answeredBy.equals(replica) ? passed : context.isDue(now, askedAt.plus(SILENCE_MAX)))) {
       reply(Result.SUCCEEDED, "");
-    } else if (context.isDue(now, askedAt.plus(CHECK_MAX))) {
+    } else if (context.isDue(now, giveUpAt)) {
       reply(
           Result.FAILED,
           "%s has not finished the checks of %s within %d s; check its load and its disks"
@@ -126,6 +137,52 @@ final class MoveCheck {
     } else {
       boolean _ = context.isDue(now, repeatAt);
     }
+  }
+
+  /** Returns true once the target is synchronous, and its checks can begin. */
+  private boolean awaitSynchronous(Moment now, NodeName target) {
+    boolean named = replica().equals(Optional.of(target)) && isEligible(target);
+    if (!named) {
+      askedAt = now;
+    } else if (!context.peers().isUnhealthy(target)
+        || context.isDue(now, askedAt.plus(SILENCE_MAX))) {
+      // The core has the new result of the required check, or the node is unhealthy anyway.
+      awaited = Optional.empty();
+      askedAt = now;
+      return true;
+    }
+    if (!named && !canBecomeSynchronous(target)) {
+      reply(Result.SUCCEEDED, "");
+    } else if (context.isDue(now, giveUpAt)) {
+      reply(
+          Result.FAILED,
+          "%s has not become the synchronous replica of %s within %d s; see ha replica, and try again"
+              .formatted(target, context.settings().database(), CHECK_MAX.toSeconds()));
+    } else if (now.hasReached(repeatAt)) {
+      context.peers().setMoveTarget(now, target);
+      context.add(new ReplicationAction.Broadcast(new ReplicationMessage.MoveTarget(target)));
+      repeatAt = now.plus(REPEAT);
+    }
+    boolean _ = context.isDue(now, repeatAt);
+    return false;
+  }
+
+  private boolean canBecomeSynchronous(NodeName target) {
+    Optional<ReplicationMessage.Report> primary =
+        context.register().bestKnown().flatMap(it -> reportOf(it.primary()));
+    return primary.filter(it -> it.condition().isPrimary()).isPresent()
+        && !context.peers().isInStandby(target)
+        && !context.peers().isDead(target)
+        && reportOf(target)
+            .filter(it -> it.condition() == ServerCondition.STREAMING)
+            .filter(it -> it.readiness().isReadyForMoveFrom(primary.get().readiness()))
+            .isPresent();
+  }
+
+  private Optional<ReplicationMessage.Report> reportOf(NodeName node) {
+    return node.equals(context.self())
+        ? report.latest()
+        : Optional.ofNullable(context.peers().all().get(node));
   }
 
   private Optional<NodeName> replica() {

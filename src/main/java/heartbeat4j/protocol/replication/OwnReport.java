@@ -80,6 +80,9 @@ final class OwnReport {
             .map(context.peers()::readinessOf)
             .toList();
     ServerReadiness readiness = observed.state().readiness().comparedWith(others);
+    if (context.peers().isThisNodeBarred()) {
+      readiness = readiness.with(List.of(new UnmetCondition(UnmetCondition.Kind.BARRED, "", "")));
+    }
     if (!context.isRestored(observed)
         || timeline.isPending()
         || context.server().uninspectedReplacement().isPresent()) {

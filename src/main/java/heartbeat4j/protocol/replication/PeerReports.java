@@ -11,6 +11,7 @@ import heartbeat4j.protocol.replication.model.ReplicationRecord;
 import heartbeat4j.protocol.replication.model.ServerCondition;
 import heartbeat4j.protocol.replication.model.ServerReadiness;
 import heartbeat4j.protocol.replication.register.MemberCopies;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -21,6 +22,9 @@ import java.util.TreeMap;
  * be on every named node. The floor is newer than the record's position, but it is only in memory.
  */
 final class PeerReports {
+  /** Outlasts the request for a move, so that all databases of its group can change. */
+  private static final Duration MOVE_TARGET_LIFETIME = Duration.ofSeconds(30);
+
   private record Received(ReplicationMessage.Report report, Moment at) {}
 
   private final SortedMap<NodeName, Received> byMember = new TreeMap<>();
@@ -28,6 +32,8 @@ final class PeerReports {
   private ReplicationEvent.AvoidedMembersChanged avoided =
       ReplicationEvent.AvoidedMembersChanged.NONE;
   private Optional<NodeName> commonReplica = Optional.empty();
+  private Optional<NodeName> moveTarget = Optional.empty();
+  private Moment moveTargetEndsAt = Moment.NEVER;
   private long floorLineage;
   private LogPosition floor = LogPosition.NONE;
 
@@ -48,8 +54,19 @@ final class PeerReports {
     commonReplica = node;
   }
 
-  boolean isCommonReplica(NodeName member) {
-    return commonReplica.equals(Optional.of(member));
+  /** An operator wants to move the group to that member. */
+  void setMoveTarget(Moment now, NodeName member) {
+    moveTarget = Optional.of(member);
+    moveTargetEndsAt = now.plus(MOVE_TARGET_LIFETIME);
+  }
+
+  /** Whether the member should be the synchronous replica, for a move or for other databases. */
+  boolean isPreferredReplica(NodeName member) {
+    return moveTarget.or(() -> commonReplica).equals(Optional.of(member));
+  }
+
+  boolean isThisNodeBarred() {
+    return avoided.barred();
   }
 
   boolean isInStandby(NodeName member) {
@@ -101,6 +118,7 @@ final class PeerReports {
   }
 
   void expire(Moment now) {
+    moveTarget = moveTarget.filter(_ -> !now.hasReached(moveTargetEndsAt));
     byMember.values().removeIf(it -> now.hasReached(it.at().plus(MemberCopies.LIFETIME)));
   }
 

@@ -251,8 +251,9 @@ final class PrimarySupervisor {
         .isPresent()) {
       return Optional.of("it is not ready to take over, and %s is".formatted(other.get()));
     }
-    if (other.filter(it -> peers.isCommonReplica(it) && isReady(it)).isPresent()) {
-      return Optional.of("%s suits all databases of the group".formatted(other.get()));
+    if (other.filter(it -> peers.isPreferredReplica(it) && isReady(it)).isPresent()) {
+      return Optional.of(
+          "%s is the target of a move, or suits all databases of the group".formatted(other.get()));
     }
     return other
         .filter(it -> commits.isDisconnected() || (peers.isReporting(it) && peers.isOffline(node)))
@@ -260,16 +261,15 @@ final class PrimarySupervisor {
   }
 
   private boolean isReady(NodeName node) {
-    ServerReadiness readiness = context.peers().readinessOf(node);
     return !context.peers().isInStandby(node)
-        && !readiness.has(UnmetCondition.Kind.NOT_CHECKED)
-        && readiness.findObstacleToMoveFrom(ownReadiness()).isEmpty();
+        && context.peers().readinessOf(node).isReadyForMoveFrom(ownReadiness());
   }
 
   /** No node can take over during a change of the replica, so a passing condition causes none. */
   private boolean cannotTakeOver(NodeName node) {
     ServerReadiness readiness = context.peers().readinessOf(node);
     return context.peers().isInStandby(node)
+        || readiness.has(UnmetCondition.Kind.BARRED)
         || readiness.findObstacleTo(UnmetCondition.Impact.PROMOTION).isPresent()
         || readiness.lacksMoreThan(ownReadiness());
   }
@@ -319,7 +319,7 @@ final class PrimarySupervisor {
         .min(
             Comparator.comparing((NodeName it) -> !context.peers().isReporting(it))
                 .thenComparing(it -> !isReady(it))
-                .thenComparing(it -> !context.peers().isCommonReplica(it))
+                .thenComparing(it -> !context.peers().isPreferredReplica(it))
                 .thenComparingInt(order::indexOf));
   }
 

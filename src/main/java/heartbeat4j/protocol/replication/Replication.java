@@ -77,11 +77,11 @@ public final class Replication {
     context = new ReplicationContext(settings, stored, proposer, wallSeconds);
     eligibility = new EligibilityCheck(now, context);
     statusCalls = new StatusCalls(now, context);
-    moveCheck = new MoveCheck(context, eligibility, proposer);
     retention = new LogRetention(context);
     timelineStart = new TimelineStart(context);
     forcedAcceptance = new ForcedAcceptance(context, timelineStart);
     report = new OwnReport(context, eligibility, retention, timelineStart);
+    moveCheck = new MoveCheck(context, eligibility, report, proposer);
     stopDelay = new StopDelay(context);
     upstreamGuard = new UpstreamGuard(context);
   }
@@ -162,6 +162,8 @@ public final class Replication {
         report.sendEarly();
       }
       context.peers().record(now, sender, received);
+    } else if (message instanceof ReplicationMessage.MoveTarget(NodeName node)) {
+      context.peers().setMoveTarget(now, node);
     } else if (message instanceof ReplicationMessage.Prepare) {
       report.sendEarly();
     }
@@ -170,8 +172,8 @@ public final class Replication {
   private void onRequested(Moment now, long id, ReplicationRequest request) {
     boolean isStatus = request instanceof ReplicationRequest.Status;
     boolean isStop = request instanceof ReplicationRequest.Stop;
-    if (request instanceof ReplicationRequest.CheckReplica) {
-      moveCheck.add(now, id);
+    if (request instanceof ReplicationRequest.CheckReplica(Optional<NodeName> target)) {
+      moveCheck.add(now, id, target);
     } else if (!usesServer() && !isStop) {
       // A witness may still have to stop the primary that it, or its previous daemon, has started.
       reply(id, isStatus ? Result.NOT_RUNNING : Result.FAILED, "this node keeps no replica");

@@ -228,6 +228,18 @@ public final class Checks {
     return false;
   }
 
+  /** Whether a required check of the group fails, other than those generated for its databases. */
+  public boolean failsConfiguredRequiredCheck(GroupName group) {
+    for (CheckState state : states.values()) {
+      if (state.check.required()
+          && state.isFailingFor(group)
+          && !CheckName.isOfReplica(state.check.name().text())) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** Whether the group must not start yet. One that already runs is still kept running. */
   public boolean delaysStartOf(GroupName group) {
     return awaitsRequiredResult(group) && !resources.hasStartedAllSinceAcquired(group);

@@ -1,5 +1,6 @@
 package heartbeat4j.tools.status;
 
+import heartbeat4j.protocol.model.CheckName;
 import heartbeat4j.protocol.model.resource.GroupLabels;
 import heartbeat4j.protocol.model.status.GroupStatus;
 import heartbeat4j.protocol.model.status.HealthCheckStatus;
@@ -116,7 +117,7 @@ final class HealthView {
   private static boolean isInformative(HealthCheckStatus check, StatusDocument.GroupView group) {
     return group.hasMonitor(check)
         ? group.state().is(GroupStatus.RUNNING)
-        : !check.name().startsWith("replica:");
+        : !CheckName.isOfReplica(check.name());
   }
 
   private static String describeConsequence(HealthCheckStatus check) {

@@ -183,12 +183,13 @@ class ReplicationCodecTest {
   }
 
   private ReplicationMessage message() {
-    return switch (random.nextInt(6)) {
+    return switch (random.nextInt(7)) {
       case 0 -> new ReplicationMessage.Prepare(ballot());
       case 1 -> new ReplicationMessage.Accept(ballot(), record());
       case 2 -> new ReplicationMessage.Answer(copy());
       case 3 -> new ReplicationMessage.CheckRequest(random.nextLong());
       case 4 -> new ReplicationMessage.CheckAnswer(random.nextLong(), random.nextBoolean());
+      case 5 -> new ReplicationMessage.MoveTarget(record().primary());
       default -> report(text());
     };
   }

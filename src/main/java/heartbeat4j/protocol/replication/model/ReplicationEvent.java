@@ -29,11 +29,14 @@ public sealed interface ReplicationEvent {
    * @param standby those that an operator has put in standby
    * @param unhealthy those on which a health check or a monitor of the group has failed
    * @param givingUp this node does not want the group, and stops whatever runs of it
+   * @param barred a required check in ha.cf keeps the group off this node
    */
-  record AvoidedMembersChanged(Set<NodeName> standby, List<NodeName> unhealthy, boolean givingUp)
+  record AvoidedMembersChanged(
+      Set<NodeName> standby, List<NodeName> unhealthy, boolean givingUp, boolean barred)
       implements ReplicationEvent {
     public static final AvoidedMembersChanged NONE =
-        new AvoidedMembersChanged(new TreeSet<>(), List.of(), /* givingUp= */ false);
+        new AvoidedMembersChanged(
+            new TreeSet<>(), List.of(), /* givingUp= */ false, /* barred= */ false);
   }
 
   /**

@@ -1,5 +1,6 @@
 package heartbeat4j.protocol.replication.model;
 
+import heartbeat4j.protocol.model.NodeName;
 import java.util.List;
 import java.util.Optional;
 
@@ -18,6 +19,9 @@ public sealed interface ReplicationMessage {
    * the proposer's ballot is a refusal.
    */
   record Answer(StoredCopy copy) implements ReplicationMessage {}
+
+  /** Asks the primary to make that replica synchronous, because the group is to move there. */
+  record MoveTarget(NodeName node) implements ReplicationMessage {}
 
   /** Asks the synchronous replica for checks that begin after it has first seen this number. */
   record CheckRequest(long question) implements ReplicationMessage {}

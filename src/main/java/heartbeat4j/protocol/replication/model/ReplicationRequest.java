@@ -1,7 +1,9 @@
 package heartbeat4j.protocol.replication.model;
 
 import heartbeat4j.protocol.model.Durations;
+import heartbeat4j.protocol.model.NodeName;
 import java.time.Duration;
+import java.util.Optional;
 
 /** A call of the resource by the core, or a command of the operator. */
 public sealed interface ReplicationRequest {
@@ -38,8 +40,10 @@ public sealed interface ReplicationRequest {
   /**
    * Succeeds once a planned move can be decided from new checks of the synchronous replica,
    * whatever they have found. It fails if they take too long.
+   *
+   * @param target of the move; if it is another replica that is ready, it first becomes synchronous
    */
-  record CheckReplica() implements ReplicationRequest {}
+  record CheckReplica(Optional<NodeName> target) implements ReplicationRequest {}
 
   /** Replaces this node's data by a copy of the primary's. */
   record Copy() implements ReplicationRequest {}

@@ -89,6 +89,11 @@ public record ServerReadiness(
     return unmet.stream().filter(it -> it.kind().prevents(action)).findFirst();
   }
 
+  /** Whether the node has been checked, and nothing prevents a planned move to it. */
+  public boolean isReadyForMoveFrom(ServerReadiness primary) {
+    return !has(UnmetCondition.Kind.NOT_CHECKED) && findObstacleToMoveFrom(primary).isEmpty();
+  }
+
   /** A database that does not work on the primary either is no reason to stay there. */
   public Optional<UnmetCondition> findObstacleToMoveFrom(ServerReadiness primary) {
     return Stream.concat(

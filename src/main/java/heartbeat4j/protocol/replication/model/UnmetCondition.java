@@ -60,6 +60,8 @@ public record UnmetCondition(Kind kind, String cause, NextStep remedy) {
     REPLAY_STALLED(Impact.PLANNED_MOVE, "the replay on %s is held up"),
     DISK_FULL(Impact.PLANNED_MOVE, "the disk for the log on %s is almost full"),
     DATABASE_UNUSABLE(Impact.PLANNED_MOVE, "a database does not work on %s"),
+    /** The required check itself keeps the group away, and has its own problem in the status. */
+    BARRED(Impact.PLANNED_MOVE, "a required health check is failing on %s"),
     /** That of the primary prevents a move to its replica as well. */
     MOVE_LOSES_REPLICA(Impact.PLANNED_MOVE, "a replication login between %s and its peer fails"),
     SETTINGS_NOT_APPLICABLE(Impact.PROMOTION, "the cluster cannot change the settings on %s"),

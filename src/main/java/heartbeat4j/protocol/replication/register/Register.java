@@ -124,7 +124,9 @@ public final class Register {
         noteBallot(report.accepted());
         copies.record(now, sender, report.copyId(), report.accepted());
       }
-      case ReplicationMessage.CheckRequest _, ReplicationMessage.CheckAnswer _ -> {}
+      case ReplicationMessage.MoveTarget _,
+          ReplicationMessage.CheckRequest _,
+          ReplicationMessage.CheckAnswer _ -> {}
     }
   }
 

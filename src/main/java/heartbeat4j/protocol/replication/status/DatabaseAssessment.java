@@ -10,6 +10,7 @@ import heartbeat4j.protocol.model.status.StatusProblem;
 import heartbeat4j.protocol.model.status.StatusProblem.Code;
 import heartbeat4j.protocol.replication.model.ReplicationRecord;
 import heartbeat4j.protocol.replication.model.ReplicationView;
+import heartbeat4j.protocol.replication.model.UnmetCondition;
 import java.util.List;
 import java.util.Optional;
 
@@ -103,13 +104,14 @@ public final class DatabaseAssessment {
     Role role = facts.view().record().map(it -> roleOf(node, it)).orElse(Role.UNKNOWN);
     State state = facts.stateOf(node);
     boolean serving = role == Role.PRIMARY && facts.isPrimaryRunning();
+    boolean barred = facts.readinessOf(node).has(UnmetCondition.Kind.BARRED);
     return new Member(
         node.text(),
         OpenEnum.of(role),
         OpenEnum.of(facts.isRestored(node) && state != State.STREAMING ? State.RESTORED : state),
         facts.obstacleOf(node).map(it -> it.describe(node)).orElse(facts.detailOf(node)),
         facts.behindBytes(node),
-        serving ? Optional.empty() : Optional.of(facts.canTakeOver(node)));
+        serving ? Optional.empty() : Optional.of(facts.canTakeOver(node) && !barred));
   }
 
   private static Role roleOf(NodeName node, ReplicationRecord record) {

@@ -19,6 +19,7 @@ record ReadinessFaults(DatabaseFacts facts) {
       // Restored data and the need for a copy have diagnoses of their own.
       if (facts.stateOf(node) != DatabaseStatus.State.NEEDS_COPY && !facts.isRestored(node)) {
         facts.readinessOf(node).unmet().stream()
+            .filter(it -> it.kind() != UnmetCondition.Kind.BARRED)
             .filter(it -> it.kind().isWarning() || (isMarker(it) && isChangeIncomplete()))
             .forEach(it -> found.add(diagnose(node, it)));
         facts.view().record().ifPresent(it -> found.addAll(compare(node, it.primary())));

@@ -70,6 +70,10 @@ public final class ReplicationCodec {
         fields.add("kind", "answer");
         addCopy(fields, answer.copy());
       }
+      case ReplicationMessage.MoveTarget(NodeName node) -> {
+        fields.add("kind", "target");
+        fields.add("node", Words.of(node));
+      }
       case ReplicationMessage.CheckRequest(long question) -> {
         fields.add("kind", "check");
         fields.add("question", Words.of(question));
@@ -97,6 +101,7 @@ public final class ReplicationCodec {
             case "accept" ->
                 new ReplicationMessage.Accept(fields.words("ballot").ballot(), readRecord(fields));
             case "answer" -> new ReplicationMessage.Answer(readCopy(fields));
+            case "target" -> new ReplicationMessage.MoveTarget(fields.words("node").node());
             case "check" -> new ReplicationMessage.CheckRequest(fields.words("question").number());
             case "checked" ->
                 new ReplicationMessage.CheckAnswer(
