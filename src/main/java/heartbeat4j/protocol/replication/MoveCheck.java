@@ -156,7 +156,7 @@ final class MoveCheck {
     } else if (context.isDue(now, giveUpAt)) {
       reply(
           Result.FAILED,
-          "%s has not become the synchronous replica of %s within %d s; see ha replica, and try again"
+          "%s has not become the synchronous replica of %s within %d s; try again later"
               .formatted(target, context.settings().database(), CHECK_MAX.toSeconds()));
     } else if (now.hasReached(repeatAt)) {
       context.peers().setMoveTarget(now, target);
