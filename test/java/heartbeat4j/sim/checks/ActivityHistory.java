@@ -6,6 +6,7 @@ import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.model.resource.Verb;
 import heartbeat4j.sim.world.Machine;
 import heartbeat4j.sim.world.ResourceSlot;
+import heartbeat4j.sim.world.Time;
 import heartbeat4j.sim.world.World;
 import java.util.Map;
 import java.util.Set;
@@ -23,6 +24,9 @@ public final class ActivityHistory {
    * The fraction of deadtime by which a daemon may be late before it must treat that as a stall.
    */
   private static final double STALL_FRACTION = 1.05 / 3;
+
+  /** The pause between two attempts of a stop, with a margin for the drift of the clock. */
+  private static final long STOP_RETRY_NANOS = Time.SECOND * 105 / 100;
 
   private final World world;
   private final Map<Integer, Intervals> unresponsive = new TreeMap<>();
@@ -156,8 +160,13 @@ public final class ActivityHistory {
             .anyMatch(it -> lastStop.getOrDefault(Acquisitions.key(machine, it), -1L) >= started)
         || groupsSharingLinesOf(slot)
             .anyMatch(it ->
-                wasBusy(machine, it, world.now(), world.now())
+                (wasBusy(machine, it, world.now(), world.now()) || awaitsStopRetry(machine, it))
                     && !machine.scripts().isStarting(it));
+  }
+
+  private boolean awaitsStopRetry(Machine machine, GroupName group) {
+    return isStoppingGroup(machine, group)
+        && wasBusy(machine, group, world.now() - STOP_RETRY_NANOS, world.now());
   }
 
   /** Whether by {@code due} the stop had begun, or had to wait for a script or for the daemon. */
