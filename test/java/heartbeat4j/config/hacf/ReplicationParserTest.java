@@ -63,6 +63,7 @@ class ReplicationParserTest {
         new DatabaseResource("postgresql", "15/main"),
         new GroupName("198.51.100.50"),
         List.of(NodeName.of("alice"), NodeName.of("bob")),
+        /* readOnlyNodes= */ List.of(),
         alone,
         Duration.ofSeconds(seconds),
         rewind,
@@ -86,6 +87,19 @@ class ReplicationParserTest {
     assertEquals(
         expected,
         notes(result).stream().filter(it -> it.contains("to the left of the database")).count());
+  }
+
+  @Test
+  void readOnlyNamesDataNodesAndLeavesTwoOthers() {
+    String three = PAIR + "node carol\nmonitor primary\nreplication primary readonly=";
+
+    assertEquals(
+        List.of(NodeName.of("carol")),
+        assertAccepted(check(three + "Carol", GROUP)).databases().getFirst().readOnlyNodes());
+    assertOne("needs two data nodes", errors(check(three + "bob,carol", GROUP)));
+    assertOne(
+        "which keeps no data; the data nodes are alice, bob",
+        errors(check(MONITORED + "replication primary readonly=carol", GROUP)));
   }
 
   @Test

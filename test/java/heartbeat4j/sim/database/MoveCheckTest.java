@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import heartbeat4j.config.DefaultPolicy;
 import heartbeat4j.protocol.model.policy.Failback;
 import heartbeat4j.protocol.model.step.Event;
-import heartbeat4j.protocol.replication.model.ReplicationRequest;
 import heartbeat4j.protocol.replication.model.ReplicationRequest.Result;
 import heartbeat4j.protocol.wire.auth.Method;
 import heartbeat4j.sim.members.EditedCluster;
@@ -19,7 +18,6 @@ import heartbeat4j.sim.world.World;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -122,17 +120,17 @@ class MoveCheckTest {
   /** As the daemon does for a command. */
   private void checkAndMove(Machine machine) {
     var move = new Event.OperatorCommand.Move(ReplicatedGroup.NAME, bob.name(), Duration.ZERO, "");
-    database
-        .member(machine.name())
+    world
+        .database()
         .orElseThrow()
-        .submit(
-            new ReplicationRequest.CheckReplica(Optional.of(bob.name())),
-            30 * SECOND,
-            reply -> {
-              results.add(reply.result());
-              if (reply.result() == Result.SUCCEEDED) {
+        .prepareMove(
+            machine,
+            bob.name(),
+            result -> {
+              results.add(result);
+              if (result == Result.SUCCEEDED) {
                 world.recordManualMove();
-                database.schedule(0, () -> machine.submitCommand(move));
+                machine.submitCommand(move);
               }
             });
   }

@@ -8,18 +8,22 @@ import heartbeat4j.protocol.model.policy.Monitor;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.protocol.replication.model.ReplicationRequest;
+import heartbeat4j.protocol.replication.model.ReplicationRequest.Result;
 import heartbeat4j.protocol.replication.model.ReplicationSettings;
 import heartbeat4j.sim.checks.Exemption;
 import heartbeat4j.sim.world.ClusterFile;
 import heartbeat4j.sim.world.Machine;
 import heartbeat4j.sim.world.ResourceSlot;
 import heartbeat4j.sim.world.SimulatedScheduler;
+import heartbeat4j.sim.world.Time;
 import heartbeat4j.sim.world.World;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Random;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** A {@link SimulatedDatabase} as the resource of a group in a cluster of complete nodes. */
@@ -73,6 +77,17 @@ public final class ReplicatedGroup implements Surroundings {
 
   public SimulatedDatabase database() {
     return database;
+  }
+
+  /** Prepares a move to the target as the daemon does for that command, and reports the result. */
+  public void prepareMove(Machine asked, NodeName target, Consumer<Result> whenDone) {
+    database
+        .member(asked.name())
+        .ifPresent(member ->
+            member.submit(
+                new ReplicationRequest.CheckReplica(Optional.of(target)),
+                30 * Time.SECOND,
+                reply -> database.schedule(0, () -> whenDone.accept(reply.result()))));
   }
 
   /** The machine's health rules with the generated check. */

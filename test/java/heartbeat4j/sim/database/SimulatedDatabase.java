@@ -45,6 +45,7 @@ public final class SimulatedDatabase {
   private final Map<NodeName, SimulatedMember> members = new TreeMap<>();
   private CommitLedger ledger;
   private ReplicationSabotage sabotage = ReplicationSabotage.NONE;
+  private List<NodeName> readOnlyNodes = List.of();
   private double slowShare;
   private double failureShare;
   private long idleUntil;
@@ -119,6 +120,11 @@ public final class SimulatedDatabase {
 
   // ---- daemons and hosts ----
 
+  /** Applies to the daemons that start or reload afterwards. */
+  public void setReadOnlyNodes(List<NodeName> nodes) {
+    readOnlyNodes = nodes;
+  }
+
   public ReplicationSettings settings(
       NodeName self, List<NodeName> nodes, List<NodeName> dataNodes, boolean suspended) {
     return new ReplicationSettings(
@@ -126,6 +132,7 @@ public final class SimulatedDatabase {
         self,
         nodes,
         dataNodes,
+        readOnlyNodes,
         options.alone(),
         options.timeout(),
         Duration.ofSeconds(30),

@@ -2,6 +2,7 @@ package heartbeat4j.sim.database;
 
 import static heartbeat4j.sim.world.Time.SECOND;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.protocol.model.CheckName;
@@ -9,7 +10,6 @@ import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.policy.Check;
 import heartbeat4j.protocol.model.policy.Failback;
 import heartbeat4j.protocol.model.step.Event;
-import heartbeat4j.protocol.replication.model.ReplicationRequest;
 import heartbeat4j.protocol.replication.model.ReplicationRequest.Result;
 import heartbeat4j.protocol.wire.auth.Method;
 import heartbeat4j.sim.members.EditedCluster;
@@ -41,7 +41,7 @@ class ThreeDataNodesTest {
   private Machine synchronous;
   private Machine asynchronous;
 
-  private void startCluster(long seed, boolean alone) {
+  private void startCluster(long seed, boolean alone, NodeName... readOnly) {
     world =
         new World(
             new Random(seed),
@@ -57,6 +57,7 @@ class ThreeDataNodesTest {
     world
         .checks()
         .add(new Check(USABLE, 1, 1, OptionalInt.empty(), List.of(), /* required= */ true));
+    database.setReadOnlyNodes(List.of(readOnly));
     world.machines().forEach(Machine::start);
     awaitProtection();
     synchronous = world.machine(database.record().replica().orElseThrow());
@@ -114,6 +115,38 @@ class ThreeDataNodesTest {
     assertEquals(version, database.record().version());
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void readOnlyNodeIsNeverNamed(boolean alone) {
+    Machine readOnly = startClusterWithReadOnlyBob(alone);
+
+    move(readOnly, readOnly);
+    database.runFor(5 * SECOND);
+    assertEquals(Optional.of(synchronous.name()), database.record().replica());
+
+    synchronous.powerCut();
+    database.runFor(30 * SECOND);
+    assertFalse(database.record().names(readOnly.name()));
+  }
+
+  @Test
+  void failoverPassesOverTheReadOnlyNode() {
+    Machine readOnly = startClusterWithReadOnlyBob(/* alone= */ true);
+
+    world.machines().getFirst().powerCut();
+    database.runFor(30 * SECOND);
+
+    assertTrue(synchronous.scripts().runsAll(ReplicatedGroup.NAME));
+    assertFalse(database.record().names(readOnly.name()));
+  }
+
+  /** Without the option, bob would be the first choice. */
+  private Machine startClusterWithReadOnlyBob(boolean alone) {
+    startCluster(1, alone, NodeName.of("bob"));
+    assertEquals(NodeName.of("bob"), asynchronous.name());
+    return asynchronous;
+  }
+
   /** The world and the database verify each step, and with it that no commit is lost. */
   @ParameterizedTest
   @MethodSource("seeds")
@@ -166,17 +199,17 @@ class ThreeDataNodesTest {
   private void move(Machine machine, Machine target) {
     var move =
         new Event.OperatorCommand.Move(ReplicatedGroup.NAME, target.name(), Duration.ZERO, "");
-    database
-        .member(machine.name())
+    world
+        .database()
         .orElseThrow()
-        .submit(
-            new ReplicationRequest.CheckReplica(Optional.of(target.name())),
-            30 * SECOND,
-            reply -> {
-              results.add(reply.result());
-              if (reply.result() == Result.SUCCEEDED) {
+        .prepareMove(
+            machine,
+            target.name(),
+            result -> {
+              results.add(result);
+              if (result == Result.SUCCEEDED) {
                 world.recordManualMove();
-                database.schedule(0, () -> machine.submitCommand(move));
+                machine.submitCommand(move);
               }
             });
   }

@@ -4,6 +4,8 @@ import heartbeat4j.protocol.model.Holdings;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.step.Event;
+import heartbeat4j.protocol.replication.model.ReplicationRequest;
+import heartbeat4j.sim.database.ReplicatedGroup;
 import heartbeat4j.sim.world.Machine;
 import heartbeat4j.sim.world.Time;
 import heartbeat4j.sim.world.World;
@@ -238,7 +240,25 @@ public final class Chaos {
     NodeName to = anyMachine().name();
     Duration left = Duration.ofSeconds(random.nextBoolean() ? 0 : 1 + random.nextInt(90));
     world.trace(asked.name(), "OPERATOR moves %s to %s for %s".formatted(group, to, left));
-    timedMovesEnd = Math.max(timedMovesEnd, world.now() + left.toNanos());
-    asked.submitCommand(new Event.OperatorCommand.Move(group, to, left, "simulated"));
+    Runnable submit =
+        () -> {
+          timedMovesEnd = Math.max(timedMovesEnd, world.now() + left.toNanos());
+          asked.submitCommand(new Event.OperatorCommand.Move(group, to, left, "simulated"));
+        };
+    if (world.database().isEmpty() || !group.equals(ReplicatedGroup.NAME)) {
+      submit.run();
+      return;
+    }
+    world
+        .database()
+        .get()
+        .prepareMove(
+            asked,
+            to,
+            result -> {
+              if (result == ReplicationRequest.Result.SUCCEEDED) {
+                submit.run();
+              }
+            });
   }
 }

@@ -319,7 +319,12 @@ final class DirectiveOptions {
 
   /** In lower case; empty if the line applies to all nodes. */
   List<String> nodes() {
-    return ConfigText.splitValues(ConfigText.lowerCase(values.getOrDefault(NODES, "")));
+    return nodeNames(NODES);
+  }
+
+  /** The option's comma-separated node names, in lower case. */
+  List<String> nodeNames(String key) {
+    return ConfigText.splitValues(ConfigText.lowerCase(values.getOrDefault(key, "")));
   }
 
   List<String> groups() {

@@ -37,8 +37,13 @@ public final class ReplicationParser {
   private static final Duration STOP_LIMIT = Duration.ofMinutes(10);
 
   private record Options(
-      boolean alone, Optional<Duration> timeout, boolean rewind, Optional<String> interfaceName) {
-    static final Options DEFAULT = new Options(true, Optional.empty(), true, Optional.empty());
+      boolean alone,
+      Optional<Duration> timeout,
+      boolean rewind,
+      Optional<String> interfaceName,
+      List<String> readOnly) {
+    static final Options DEFAULT =
+        new Options(true, Optional.empty(), true, Optional.empty(), List.of());
   }
 
   private record Line(Place place, String name, Options options) {}
@@ -57,13 +62,14 @@ public final class ReplicationParser {
   void parseLine(Place place, String rest) {
     DirectiveOptions options =
         DirectiveOptions.parse(
-            place, DIRECTIVE, rest, List.of("alone", "timeout", "rewind", "interface"));
+            place, DIRECTIVE, rest, List.of("alone", "timeout", "rewind", "interface", "readonly"));
     Options values =
         new Options(
             !options.has("alone") || options.parseFlag("alone"),
             options.parseDuration("timeout", TIMEOUT_MIN, TIMEOUT_MAX),
             !options.has("rewind") || options.parseFlag("rewind"),
-            Optional.of(options.valueOrDefault("interface", "")).filter(it -> !it.isEmpty()));
+            Optional.of(options.valueOrDefault("interface", "")).filter(it -> !it.isEmpty()),
+            options.nodeNames("readonly"));
     if (!options.isValid()) {
       return;
     }
@@ -162,6 +168,7 @@ public final class ReplicationParser {
         it.database(),
         it.group().name(),
         dataNodesOf(it.group()),
+        line.map(written -> readOnlyNodes(written, it.group())).orElse(List.of()),
         options.alone(),
         options.timeout().orElse(Durations.longer(deadtime, TIMEOUT_MIN)),
         options.rewind(),
@@ -171,6 +178,29 @@ public final class ReplicationParser {
             .limit(1)
             .anyMatch(link ->
                 link instanceof MediumConfig.Ucast6 || link instanceof MediumConfig.Mcast6));
+  }
+
+  private List<NodeName> readOnlyNodes(Line line, Group group) {
+    List<NodeName> dataNodes = dataNodesOf(group);
+    List<String> names = line.options().readOnly();
+    for (String name : names) {
+      if (dataNodes.stream().noneMatch(it -> it.text().equals(name))) {
+        line.place()
+            .error(
+                "%s: readonly names %s, which keeps no data; the data nodes are %s",
+                DIRECTIVE,
+                ConfigText.quoted(name),
+                String.join(", ", dataNodes.stream().map(NodeName::text).toList()));
+      }
+    }
+    List<NodeName> readOnly = dataNodes.stream().filter(it -> names.contains(it.text())).toList();
+    if (!readOnly.isEmpty() && dataNodes.size() - readOnly.size() < 2) {
+      line.place()
+          .error(
+              "%s: a failover needs two data nodes that are not read-only; name fewer in readonly",
+              DIRECTIVE);
+    }
+    return readOnly;
   }
 
   private static String interfaceOf(MediumConfig medium) {

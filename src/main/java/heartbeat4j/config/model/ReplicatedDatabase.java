@@ -20,6 +20,7 @@ public record ReplicatedDatabase(
     DatabaseResource resource,
     GroupName group,
     List<NodeName> dataNodes,
+    List<NodeName> readOnlyNodes,
     boolean alone,
     Duration timeout,
     boolean rewind,
@@ -30,6 +31,7 @@ public record ReplicatedDatabase(
 
   public ReplicatedDatabase {
     dataNodes = List.copyOf(dataNodes);
+    readOnlyNodes = List.copyOf(readOnlyNodes);
   }
 
   /** A stall that is shorter than this is no failure of any database. */
@@ -47,6 +49,7 @@ public record ReplicatedDatabase(
         configuration.self(),
         configuration.nodes(),
         dataNodes,
+        readOnlyNodes,
         alone,
         timeout,
         Durations.longer(toleratedStall(configuration), monitored),

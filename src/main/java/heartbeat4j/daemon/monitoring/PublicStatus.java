@@ -4,7 +4,6 @@ import heartbeat4j.balancer.DirectorView;
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.PublicNames;
 import heartbeat4j.daemon.history.ResourceLabels;
-import heartbeat4j.protocol.model.CheckName;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.model.status.ClusterCounts;
@@ -210,10 +209,6 @@ record PublicStatus(
     Map<String, PublicNames> namesByGroup = new HashMap<>();
     List<Check> checks = new ArrayList<>();
     for (HealthCheckStatus check : all) {
-      if (CheckName.isOfReplica(check.name())) {
-        // It fails on a healthy asynchronous replica, and the database has its own state.
-        continue;
-      }
       String group =
           check.groups().size() == 1 ? publicNameOf(check.groups().getFirst(), groups) : "";
       String name =

@@ -223,6 +223,7 @@ public final class ReplicationManager implements AutoCloseable {
         database,
         job.group(),
         configuration.nodes(),
+        /* readOnlyNodes= */ List.of(),
         /* alone= */ false,
         configuration.timing().deadtime(),
         /* rewind= */ false,

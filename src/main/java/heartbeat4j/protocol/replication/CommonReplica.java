@@ -40,6 +40,7 @@ public final class CommonReplica {
     Report replica = view.reports().get(node);
     return primary != null
         && replica != null
+        && !view.settings().isReadOnly(node)
         && primary.lags().stream().anyMatch(it -> it.node().equals(node) && it.streaming())
         && replica.readiness().findObstacleToMoveFrom(primary.readiness()).isEmpty();
   }

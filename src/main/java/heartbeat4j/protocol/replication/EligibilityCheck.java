@@ -47,7 +47,9 @@ final class EligibilityCheck {
     if (isEligible().orElse(false) || (keepsUp && record.flatMap(it -> it.replica()).isPresent())) {
       returnDueAt = now.plus(RETURN_TIME);
     }
-    if (objection.isPresent()) {
+    if (objection.isPresent() && isReadOnlyReplica(record.get())) {
+      report(false, "ha.cf makes it a read-only replica", /* expected= */ true);
+    } else if (objection.isPresent()) {
       boolean faulty =
           unmet.isPresent()
               || observed.get().findDefect(context.self(), record.get()).isPresent()
@@ -70,6 +72,10 @@ final class EligibilityCheck {
               : context.server().failure().orElse("the local server does not answer"),
           /* expected= */ false);
     }
+  }
+
+  private boolean isReadOnlyReplica(ReplicationRecord record) {
+    return context.settings().isReadOnly(context.self()) && !record.names(context.self());
   }
 
   /**

@@ -46,6 +46,7 @@ final class MoveCheck {
   /** The target of the move, until it has become the synchronous replica. */
   private Optional<NodeName> awaited = Optional.empty();
 
+  private Moment namedAt = Moment.NEVER;
   private Moment repeatAt = Moment.LONG_AGO;
   private Optional<NodeName> answeredBy = Optional.empty();
   private boolean passed;
@@ -66,6 +67,7 @@ final class MoveCheck {
   void add(Moment now, long request, Optional<NodeName> target) {
     requests.add(request);
     awaited = target.filter(it -> !replica().equals(Optional.of(it)));
+    namedAt = Moment.NEVER;
     giveUpAt = now.plus(CHECK_MAX);
     question = seed + request;
     askedAt = now;
@@ -116,9 +118,15 @@ final class MoveCheck {
   }
 
   void advance(Moment now) {
-    if (requests.isEmpty() || awaited.filter(it -> !awaitSynchronous(now, it)).isPresent()) {
-      return;
+    if (!requests.isEmpty() && awaited.isPresent()) {
+      awaitSynchronous(now, awaited.get());
     }
+    if (!requests.isEmpty() && awaited.isEmpty()) {
+      awaitChecks(now);
+    }
+  }
+
+  private void awaitChecks(Moment now) {
     Optional<NodeName> replica = replica().filter(this::isEligible);
     if (replica.equals(Optional.of(context.self()))) {
       onMessage(context.self(), answer(question));
@@ -139,38 +147,36 @@ final class MoveCheck {
     }
   }
 
-  /** Returns true once the target is synchronous, and its checks can begin. */
-  private boolean awaitSynchronous(Moment now, NodeName target) {
+  /** Makes the target synchronous; its checks begin once {@link #awaited} is empty. */
+  private void awaitSynchronous(Moment now, NodeName target) {
     boolean named = replica().equals(Optional.of(target)) && isEligible(target);
-    if (!named) {
-      askedAt = now;
-    } else if (!context.peers().isUnhealthy(target)
-        || context.isDue(now, askedAt.plus(SILENCE_MAX))) {
-      // The core has the new result of the required check, or the node is unhealthy anyway.
+    namedAt = named ? Moment.earlier(namedAt, now) : Moment.NEVER;
+    // The core learns a little later that the required check passes, unless another one fails.
+    if (named
+        && (!context.peers().isUnhealthy(target)
+            || context.isDue(now, namedAt.plus(SILENCE_MAX)))) {
       awaited = Optional.empty();
       askedAt = now;
-      return true;
-    }
-    if (!named && !canBecomeSynchronous(target)) {
+    } else if (!named && !canBecomeSynchronous(target)) {
       reply(Result.SUCCEEDED, "");
     } else if (context.isDue(now, giveUpAt)) {
       reply(
           Result.FAILED,
           "%s has not become the synchronous replica of %s within %d s; try again later"
               .formatted(target, context.settings().database(), CHECK_MAX.toSeconds()));
-    } else if (now.hasReached(repeatAt)) {
+    } else if (context.isDue(now, repeatAt)) {
       context.peers().setMoveTarget(now, target);
       context.add(new ReplicationAction.Broadcast(new ReplicationMessage.MoveTarget(target)));
       repeatAt = now.plus(REPEAT);
+      boolean _ = context.isDue(now, repeatAt);
     }
-    boolean _ = context.isDue(now, repeatAt);
-    return false;
   }
 
   private boolean canBecomeSynchronous(NodeName target) {
     Optional<ReplicationMessage.Report> primary =
         context.register().bestKnown().flatMap(it -> reportOf(it.primary()));
     return primary.filter(it -> it.condition().isPrimary()).isPresent()
+        && !context.settings().isReadOnly(target)
         && !context.peers().isInStandby(target)
         && !context.peers().isDead(target)
         && reportOf(target)

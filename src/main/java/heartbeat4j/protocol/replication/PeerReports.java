@@ -60,6 +60,11 @@ final class PeerReports {
     moveTargetEndsAt = now.plus(MOVE_TARGET_LIFETIME);
   }
 
+  /** A new primary has no move to prepare, and its other databases may need another replica. */
+  void clearMoveTarget() {
+    moveTarget = Optional.empty();
+  }
+
   /** Whether the member should be the synchronous replica, for a move or for other databases. */
   boolean isPreferredReplica(NodeName member) {
     return moveTarget.or(() -> commonReplica).equals(Optional.of(member));

@@ -67,6 +67,7 @@ final class PrimarySupervisor {
   PrimarySupervisor(ReplicationContext context) {
     this.context = context;
     this.server = context.server();
+    context.peers().clearMoveTarget();
     this.proposal = Optional.of(context.register().propose(RecordChange.READ));
   }
 
@@ -325,7 +326,7 @@ final class PrimarySupervisor {
 
   private boolean isPermitted(ReplicationRecord record, NodeName node) {
     return !node.equals(context.self())
-        && context.settings().dataNodes().contains(node)
+        && context.settings().candidates().contains(node)
         && record.lineage().nodes().contains(node)
         && !context.peers().reports(node, ServerCondition.NEEDS_COPY);
   }

@@ -45,7 +45,7 @@ final class StopDelay {
   private boolean expectsReplica(ReplicationRecord record) {
     return record.primary().equals(context.self())
         && record.replica().isEmpty()
-        && context.settings().dataNodes().stream().anyMatch(this::isOnItsWay);
+        && context.settings().candidates().stream().anyMatch(this::isOnItsWay);
   }
 
   private boolean isOnItsWay(NodeName node) {

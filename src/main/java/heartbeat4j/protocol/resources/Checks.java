@@ -363,7 +363,10 @@ public final class Checks {
     for (CheckState state : states.values()) {
       if (state.isFailingFor(group)) {
         String prefix = state.check.required() ? "required " : "";
-        reasons.add(prefix + "health check %s is failing".formatted(state.check.name()));
+        reasons.add(
+            state.expected
+                ? state.detail
+                : prefix + "health check %s is failing".formatted(state.check.name()));
       }
     }
     resources.monitorFailure(group).ifPresent(reasons::add);
@@ -389,8 +392,12 @@ public final class Checks {
     return resources.monitorFailure(group);
   }
 
+  /** An expected failure, as on an asynchronous replica, is a role and not a failing check. */
   public List<HealthCheckStatus> views(Moment now) {
-    return states.values().stream().map(state -> view(now, state)).toList();
+    return states.values().stream()
+        .filter(it -> it.isFault() || !it.isFailing())
+        .map(state -> view(now, state))
+        .toList();
   }
 
   private static HealthCheckStatus view(Moment now, CheckState state) {

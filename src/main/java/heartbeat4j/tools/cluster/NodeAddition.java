@@ -169,7 +169,8 @@ public record NodeAddition(Coordinator coordinator, String name, boolean witness
       throw newcomer.failure(
           witness
               ? "ha.cf lists it as a node; to change its role, edit ha.cf and run ha apply"
-              : "ha.cf lists it as a witness; add --witness");
+              : "ha.cf lists it as a witness; add --witness, or to change its role,"
+                  + " edit ha.cf and run ha apply");
     }
   }
 

@@ -61,6 +61,7 @@ public final class DatabaseFixture {
   private final SortedSet<NodeName> incomplete = new TreeSet<>();
   private final StatusEditor editor = new StatusEditor();
   private List<NodeName> dataNodes = List.of(ALICE, BOB);
+  private List<NodeName> readOnly = List.of();
   private Optional<NodeName> replica = Optional.of(BOB);
   private NodeName self = BOB;
   private String group = "192.0.2.10";
@@ -72,6 +73,11 @@ public final class DatabaseFixture {
 
   public DatabaseFixture seenBy(NodeName node) {
     self = node;
+    return this;
+  }
+
+  DatabaseFixture readOnly(NodeName node) {
+    readOnly = List.of(node);
     return this;
   }
 
@@ -236,6 +242,7 @@ public final class DatabaseFixture {
             self,
             MEMBERS,
             dataNodes,
+            readOnly,
             /* alone= */ true,
             Duration.ofSeconds(3),
             Duration.ofSeconds(30),

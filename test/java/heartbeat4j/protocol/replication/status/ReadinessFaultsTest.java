@@ -32,6 +32,18 @@ class ReadinessFaultsTest {
   private final DatabaseFixture cluster = new DatabaseFixture();
 
   @Test
+  void delayedReplayIsAProblemUnlessTheNodeIsReadOnly() {
+    cluster.withThirdDataNode().unmet(DatabaseFixture.CAROL, Kind.REPLAY_STALLED, "delayed", INIT);
+    assertEquals(Code.DATABASE_CHECK_FAILED, onlyProblem().code());
+
+    cluster
+        .readOnly(DatabaseFixture.CAROL)
+        .report(DatabaseFixture.CAROL, ServerCondition.NOT_STREAMING, "");
+
+    assertEquals(List.of(), cluster.document().problems());
+  }
+
+  @Test
   void unmetConditionNamesTheNodeTheCauseAndTheRemedy() {
     cluster.unmet(BOB, Kind.RELOAD_IGNORED, "a.conf line 2", RELOAD).ineligible(BOB);
 

@@ -33,6 +33,8 @@ final class ReplayCheck {
   private static final Set<String> WAITS_FOR_LOG =
       Set.of("RecoveryWalStream", "RecoveryRetrieveRetryInterval");
 
+  private static final String WAITS_FOR_DELAY = "RecoveryApplyDelay";
+
   /** The end of the log at {@link #targetSince}, which the replay has yet to reach. */
   private long target;
 
@@ -55,11 +57,17 @@ final class ReplayCheck {
     }
     long now = System.nanoTime();
     long position = state.secured().offset();
-    if (state.activity() != Activity.READY
-        || state.data() != Data.REPLICA
-        || position >= state.logEnd().offset()) {
+    boolean replays = state.activity() == Activity.READY && state.data() == Data.REPLICA;
+    if (!replays || position >= state.logEnd().offset()) {
       reset();
-      return Optional.empty();
+      // After a start, the end of the log is unknown until the replica connects, and a delayed one
+      // does that only when it has replayed what it has.
+      return replays && !state.streaming()
+          ? session
+              .queryRow(QUERY)
+              .filter(row -> row.get(1).equals(WAITS_FOR_DELAY))
+              .map(row -> describe(UnmetCondition.Kind.REPLAY_STALLED, row, self))
+          : Optional.empty();
     }
     if (position != replayed) {
       replayed = position;
@@ -102,11 +110,12 @@ final class ReplayCheck {
     if (event.equals("RecoveryPause")) {
       return new UnmetCondition(kind, "it has been paused", sql.withName("pg_wal_replay_resume()"));
     }
-    if (event.equals("RecoveryApplyDelay")) {
+    if (event.equals(WAITS_FOR_DELAY)) {
       return new UnmetCondition(
           kind,
           "recovery_min_apply_delay is set",
-          "remove that setting on %s, and reload PostgreSQL".formatted(self));
+          "remove that setting on %s and reload PostgreSQL, or name the node in the option readonly"
+              .formatted(self));
     }
     boolean conflict =
         row.get(0).equals("Lock")

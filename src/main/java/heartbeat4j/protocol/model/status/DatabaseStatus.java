@@ -146,7 +146,11 @@ public record DatabaseStatus(
       return Optional.empty();
     }
     if (!record.get().names(node)) {
-      return Optional.of(node + " may lack commits, so it cannot become primary");
+      String detail = member.get().detail();
+      return Optional.of(
+          node
+              + " may lack commits, so it cannot become primary"
+              + (detail.isEmpty() ? "" : " (" + detail + ")"));
     }
     return member
         .map(Member::detail)

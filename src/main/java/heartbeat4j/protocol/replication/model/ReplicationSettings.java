@@ -12,6 +12,7 @@ import java.util.List;
  * @param database its resource in haresources, such as {@code primary::postgresql::15/main}
  * @param members all members in ha.cf order, with the witnesses
  * @param dataNodes the members that may run its group, and so keep a replica
+ * @param readOnlyNodes the data nodes that never become synchronous, and thus never primary
  * @param alone the primary may acknowledge commits without a replica
  * @param timeout how long a commit waits for a replica that makes no progress
  * @param stallTime a primary that has not responded for this long has failed
@@ -24,6 +25,7 @@ public record ReplicationSettings(
     NodeName self,
     List<NodeName> members,
     List<NodeName> dataNodes,
+    List<NodeName> readOnlyNodes,
     boolean alone,
     Duration timeout,
     Duration stallTime,
@@ -32,6 +34,7 @@ public record ReplicationSettings(
   public ReplicationSettings {
     members = List.copyOf(members);
     dataNodes = List.copyOf(dataNodes);
+    readOnlyNodes = List.copyOf(readOnlyNodes);
     check(members.contains(self), "node %s is not in %s", self, members);
     check(members.containsAll(dataNodes), "%s are not all in %s", dataNodes, members);
     check(timeout.isPositive(), "timeout %s of %s", timeout, database);
@@ -39,6 +42,15 @@ public record ReplicationSettings(
 
   public boolean keepsData() {
     return dataNodes.contains(self);
+  }
+
+  public boolean isReadOnly(NodeName node) {
+    return readOnlyNodes.contains(node);
+  }
+
+  /** The data nodes that may become the synchronous replica. */
+  public List<NodeName> candidates() {
+    return dataNodes.stream().filter(it -> !isReadOnly(it)).toList();
   }
 
   /** What a primary requires while it has no synchronous replica. */

@@ -33,7 +33,8 @@ public record ReplicationView(
   }
 
   /**
-   * The addresses of the other servers with the present data: the primary and those that stream.
+   * The addresses of the other servers with the present data: the primary, and those that stream
+   * and may become primary.
    */
   public Map<NodeName, String> otherServers() {
     Map<NodeName, String> servers = new TreeMap<>();
@@ -41,7 +42,7 @@ public record ReplicationView(
       boolean current =
           report.condition().isPrimary()
               ? record.filter(it -> it.primary().equals(node)).isPresent()
-              : report.condition() == ServerCondition.STREAMING;
+              : report.condition() == ServerCondition.STREAMING && !settings.isReadOnly(node);
       if (current && !node.equals(settings.self()) && !report.address().isEmpty()) {
         servers.put(node, report.address());
       }

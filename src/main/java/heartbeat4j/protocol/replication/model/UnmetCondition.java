@@ -86,6 +86,10 @@ public record UnmetCondition(Kind kind, String cause, NextStep remedy) {
       return impact.compareTo(action) >= 0;
     }
 
+    public boolean isReplayLag() {
+      return this == REPLAY_BEHIND || this == REPLAY_STALLED;
+    }
+
     public boolean isWarning() {
       return impact != Impact.NOTE;
     }

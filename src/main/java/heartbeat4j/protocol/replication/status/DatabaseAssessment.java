@@ -109,9 +109,15 @@ public final class DatabaseAssessment {
         node.text(),
         OpenEnum.of(role),
         OpenEnum.of(facts.isRestored(node) && state != State.STREAMING ? State.RESTORED : state),
-        facts.obstacleOf(node).map(it -> it.describe(node)).orElse(facts.detailOf(node)),
+        detailOf(node),
         facts.behindBytes(node),
         serving ? Optional.empty() : Optional.of(facts.canTakeOver(node) && !barred));
+  }
+
+  private String detailOf(NodeName node) {
+    String detail =
+        facts.obstacleOf(node).map(it -> it.describe(node)).orElse(facts.detailOf(node));
+    return detail.isEmpty() && facts.isReadOnlyReplica(node) ? "ha.cf makes it read-only" : detail;
   }
 
   private static Role roleOf(NodeName node, ReplicationRecord record) {

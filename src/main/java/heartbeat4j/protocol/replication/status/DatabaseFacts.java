@@ -55,6 +55,11 @@ record DatabaseFacts(ReplicationView view, DatabaseContext context) {
         : readinessOf(node).findObstacleTo(UnmetCondition.Impact.PROMOTION);
   }
 
+  /** Whether ha.cf keeps the node from being named, so that its lag endangers no takeover. */
+  boolean isReadOnlyReplica(NodeName node) {
+    return view.settings().isReadOnly(node) && !namedNodes().contains(node);
+  }
+
   boolean isRestored(NodeName node) {
     return readinessOf(node).has(UnmetCondition.Kind.RESTORED);
   }

@@ -20,6 +20,7 @@ record ReadinessFaults(DatabaseFacts facts) {
       if (facts.stateOf(node) != DatabaseStatus.State.NEEDS_COPY && !facts.isRestored(node)) {
         facts.readinessOf(node).unmet().stream()
             .filter(it -> it.kind() != UnmetCondition.Kind.BARRED)
+            .filter(it -> !(it.kind().isReplayLag() && facts.isReadOnlyReplica(node)))
             .filter(it -> it.kind().isWarning() || (isMarker(it) && isChangeIncomplete()))
             .forEach(it -> found.add(diagnose(node, it)));
         facts.view().record().ifPresent(it -> found.addAll(compare(node, it.primary())));

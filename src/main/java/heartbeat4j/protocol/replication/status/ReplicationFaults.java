@@ -153,7 +153,7 @@ final class ReplicationFaults {
   }
 
   private String remedyWithoutReplica(NodeName primary) {
-    List<NodeName> others = new ArrayList<>(facts.view().settings().dataNodes());
+    List<NodeName> others = new ArrayList<>(facts.view().settings().candidates());
     others.remove(primary);
     if (others.isEmpty()) {
       return "let a second node run the group";
@@ -171,6 +171,12 @@ final class ReplicationFaults {
 
   private void checkReplica(ReplicationRecord record, NodeName node) {
     State state = facts.stateOf(node);
+    // PostgreSQL connects to a new primary only when it has replayed the log that it has.
+    if (state == State.NOT_STREAMING
+        && facts.isReadOnlyReplica(node)
+        && facts.readinessOf(node).unmet().stream().anyMatch(it -> it.kind().isReplayLag())) {
+      return;
+    }
     String reason = "the replica %s " + describe(state);
     switch (state) {
       case STREAMING, OFFLINE, NO_REPORT -> {}
