@@ -38,6 +38,7 @@ class PagesTest {
           "install.md",
           "load-balancer.md",
           "migrate-from-heartbeat-3.md",
+          "migrate-from-patroni.md",
           "monitoring.md",
           "nfs-on-lvm.md",
           "nodes-and-keys.md",

@@ -5,10 +5,11 @@ import static java.util.stream.Collectors.joining;
 import heartbeat4j.live.lab.LabHost;
 import heartbeat4j.live.replication.DatabaseLab;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** Runs the database with Patroni in Debian's layout, and etcd on all three hosts. */
-final class PatroniDatabase implements ManagedDatabase {
-  private static final String CONFIG_FILE = "/etc/patroni/bench.yml";
+public final class PatroniDatabase implements ManagedDatabase {
+  private static final String CONFIG_FILE = "/etc/patroni/config.yml";
 
   /** The parameters are those of {@code ha replica init}. The watchdog would be the machine's. */
   private static final String CONFIG =
@@ -70,10 +71,21 @@ final class PatroniDatabase implements ManagedDatabase {
   }
 
   private final DatabaseLab hosts;
+  private final Consumer<LabHost> launcher;
 
   /** Starts the cluster; it is ready once bob has copied the data. */
   PatroniDatabase(DatabaseLab hosts, Timing timing) {
+    this(hosts, timing, PatroniDatabase::startPatroni);
+  }
+
+  /** With the fastest timing, and with another way to start Patroni on a host. */
+  public PatroniDatabase(DatabaseLab hosts, Consumer<LabHost> launcher) {
+    this(hosts, Timing.FASTEST, launcher);
+  }
+
+  private PatroniDatabase(DatabaseLab hosts, Timing timing, Consumer<LabHost> launcher) {
     this.hosts = hosts;
+    this.launcher = launcher;
     hosts.lab.hosts().forEach(this::startEtcd);
     for (LabHost host : hosts.dataNodes()) {
       host.write(CONFIG_FILE.substring(1), "rw-r--r--", config(host, timing));
@@ -83,9 +95,9 @@ final class PatroniDatabase implements ManagedDatabase {
               .formatted(DatabaseLab.CONFIG_DIRECTORY));
     }
     hosts.bob.run("rm", "-r", DatabaseLab.DATA_DIRECTORY).mustSucceed();
-    startPatroni(hosts.alice);
+    launcher.accept(hosts.alice);
     hosts.await("alice is Patroni's leader", () -> hasRole(hosts.alice, "primary"));
-    startPatroni(hosts.bob);
+    launcher.accept(hosts.bob);
   }
 
   private String config(LabHost host, Timing timing) {
@@ -147,6 +159,6 @@ final class PatroniDatabase implements ManagedDatabase {
   public void powerOn(LabHost host) {
     hosts.powerOnWithoutHeartbeat(host);
     startEtcd(host);
-    startPatroni(host);
+    launcher.accept(host);
   }
 }

@@ -61,6 +61,8 @@ public final class InProcessCluster {
           "disableAndStop",
           "prepareHost",
           "preparePrimary",
+          "adopt",
+          "dropSlots",
           "startCopy",
           "createRecord");
 

@@ -1,6 +1,9 @@
 package heartbeat4j.tools.cluster;
 
+import heartbeat4j.linux.database.cluster.TimelineHistory;
+import heartbeat4j.linux.database.setup.FormerReplication;
 import heartbeat4j.linux.database.setup.PostgresqlSetup;
+import heartbeat4j.linux.database.setup.ReplicaLog;
 import heartbeat4j.protocol.replication.model.DatabaseState.Data;
 import heartbeat4j.protocol.replication.model.DriverOperation;
 import heartbeat4j.protocol.replication.model.LogPosition;
@@ -36,6 +39,13 @@ public final class MockPostgresql implements NodePostgresql {
 
   /** Why its logins fail, until its role is restored. */
   public Optional<String> refusal = Optional.empty();
+
+  public FormerReplication.Facts former = FormerReplication.Facts.NONE;
+
+  /** Why the logs of other nodes do not lead to this one's. */
+  public Optional<String> reasonToCopy = Optional.empty();
+
+  public long backlogBytes;
 
   /** A copy ends at the poll with this number. */
   public int copyPolls = 1;
@@ -86,7 +96,7 @@ public final class MockPostgresql implements NodePostgresql {
             List.of(),
             logParent);
     return new Server(
-        facts, architecture, hasUserData, Optional.of(host.address), settings, upstream);
+        facts, architecture, hasUserData, Optional.of(host.address), settings, upstream, former);
   }
 
   @Override
@@ -141,6 +151,35 @@ public final class MockPostgresql implements NodePostgresql {
   public void restoreRole(String database) {
     refusal = Optional.empty();
     events.add("restore role on " + host.name);
+  }
+
+  /** Makes it a replica that something else has set up. */
+  public void streamFrom(MockPostgresql primary) {
+    data = Data.REPLICA;
+    copiedSystemId = Optional.of(primary.systemId());
+  }
+
+  @Override
+  public Optional<ReplicaLog> readLog(String database) {
+    return Optional.of(
+        new ReplicaLog(POSITION, new TimelineHistory(List.of()), false, 0, running, backlogBytes));
+  }
+
+  @Override
+  public Optional<String> findReasonToCopy(String database, ReplicaLog log) {
+    return reasonToCopy;
+  }
+
+  @Override
+  public void adopt(String database, DriverOperation.Source source) {
+    events.add("adopt " + host.name);
+    upstream = Optional.of(source.address());
+  }
+
+  @Override
+  public List<String> dropSlots(String database, List<String> names) {
+    names.forEach(it -> events.add("drop " + it + " on " + host.name));
+    return names;
   }
 
   @Override

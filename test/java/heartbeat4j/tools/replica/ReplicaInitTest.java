@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.linux.database.cluster.DiskLayout;
+import heartbeat4j.linux.database.setup.FormerReplication;
 import heartbeat4j.linux.state.ReplicationFile;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.resource.PostgresqlName;
@@ -51,6 +52,7 @@ class ReplicaInitTest {
   private static final String RESOURCE = "primary::postgresql::15/main";
   private static final String GROUP = InProcessCluster.VIP + "/24/lan7";
   private static final NodeName BOB = new NodeName("bob");
+  private static final Optional<String> CONSENT = Optional.of("ha replica init --copy");
 
   @TempDir Path root;
   private InProcessCluster cluster;
@@ -99,6 +101,61 @@ class ReplicaInitTest {
   }
 
   @Test
+  void existingReplicaIsAdoptedAndOnlyTheSlotsOfDataNodesAreDropped() {
+    bob.postgresql.streamFrom(alice.postgresql);
+    bob.postgresql.freeBytes = 0;
+    bob.postgresql.former =
+        new FormerReplication.Facts(
+            Map.of("/a.conf", List.of("primary_conninfo")),
+            false,
+            Optional.of("pg2"),
+            Map.of("alice", false));
+    alice.postgresql.former =
+        new FormerReplication.Facts(
+            Map.of(), true, Optional.empty(), Map.of("pg2", true, "dr", false, "bob", true));
+
+    init();
+
+    assertEquals(
+        List.of("create role on alice", "adopt bob", "drop pg2 on alice", "drop alice on bob"),
+        cluster.events.subList(2, 6));
+    assertFalse(cluster.events.contains("copy to bob"));
+    assertPrinted("bob: comment out in /a.conf: primary_conninfo");
+    assertPrinted("alice: drop the replicas' former slots: pg2\n");
+  }
+
+  @Test
+  void replicaThatCannotBeAdoptedIsCopiedOnlyWithConsent() {
+    bob.postgresql.data = Data.REPLICA;
+    assertRefused("bob: it cannot be adopted, because it is a replica of a database with another");
+    bob.postgresql.streamFrom(alice.postgresql);
+    bob.postgresql.data = Data.PRIMARY;
+    assertRefused("because its server runs as a primary too");
+    bob.postgresql.data = Data.REPLICA;
+    alice.postgresql.reasonToCopy = Optional.of("it has diverged");
+    assertRefused("because it has diverged\n");
+    assertRefused("under another name: ha replica init --copy");
+
+    cluster.run(
+        "alice",
+        it -> new ReplicaInit(it, DATABASE, Optional.empty(), false).run(Optional.empty()));
+
+    assertPrinted("bob: it needs a copy, because it has diverged");
+    assertTrue(cluster.events.contains("copy to bob"));
+  }
+
+  @Test
+  void setupThatWouldLeaveCommitsWaitingIsRefused() {
+    alice.postgresql.former =
+        new FormerReplication.Facts(Map.of(), true, Optional.empty(), Map.of());
+    assertRefused("alice: its commits wait for a replica that is not adopted");
+
+    bob.postgresql.streamFrom(alice.postgresql);
+    bob.postgresql.backlogBytes = 1L << 30;
+    assertRefused("bob: it has yet to replay 1.0 GiB of log");
+  }
+
+  @Test
   void everyMemberIsAVoterOfARecordThatNamesOnlyThePrimary() {
     init();
 
@@ -125,7 +182,7 @@ class ReplicaInitTest {
   void untestedVersionGetsAWarning() {
     PostgresqlName newer = new PostgresqlName(19, "main");
 
-    cluster.run("alice", it -> new ReplicaInit(it, newer, Optional.empty(), true).run());
+    cluster.run("alice", it -> new ReplicaInit(it, newer, Optional.empty(), true).run(CONSENT));
 
     assertPrinted("warning: replication has been tested with PostgreSQL 15 to 18, but not with 19");
   }
@@ -134,7 +191,7 @@ class ReplicaInitTest {
   void dryRunWarnsOfUserDataAndChangesNothing() {
     bob.postgresql.hasUserData = true;
 
-    cluster.run("alice", it -> new ReplicaInit(it, DATABASE, Optional.empty(), true).run());
+    cluster.run("alice", it -> new ReplicaInit(it, DATABASE, Optional.empty(), true).run(CONSENT));
 
     assertPrinted("warning: bob: /var/lib/postgresql/15/main HOLDS USER DATABASES");
     assertUnchanged();
@@ -187,9 +244,9 @@ class ReplicaInitTest {
   void unsuitableReplicaIsRefusedWithAllCauses() {
     bob.postgresql.architecture = "aarch64";
     bob.postgresql.freeBytes = MockPostgresql.DATA_BYTES;
-    bob.postgresql.conflicts = List.of("Patroni runs");
     assertRefused("its architecture is aarch64");
     assertRefused("needs 11.1 GiB next to /var/lib/postgresql/15/main, but only 10.0 GiB");
+    bob.postgresql.conflicts = List.of("Patroni runs");
     assertRefused("bob: Patroni runs");
 
     bob.postgresql.configured = false;
@@ -230,7 +287,9 @@ class ReplicaInitTest {
 
     assertFails(
         "PostgreSQL 15 or newer",
-        () -> cluster.run("alice", it -> new ReplicaInit(it, old, Optional.empty(), false).run()));
+        () ->
+            cluster.run(
+                "alice", it -> new ReplicaInit(it, old, Optional.empty(), false).run(CONSENT)));
   }
 
   @Test
@@ -293,7 +352,7 @@ class ReplicaInitTest {
   void stepsShowTheNewLineAndEachServiceThatStaysToTheLeft() {
     editEverywhere("haresources", GROUP, GROUP + " nginx 198.51.100.101 shop::s3cr3t-Value");
 
-    cluster.run("alice", it -> new ReplicaInit(it, DATABASE, Optional.empty(), true).run());
+    cluster.run("alice", it -> new ReplicaInit(it, DATABASE, Optional.empty(), true).run(CONSENT));
 
     assertPrinted("becomes: " + GROUP + " nginx 198.51.100.101 " + RESOURCE + " shop::***");
     assertPrinted("warning: nginx is to the left of the database");
@@ -611,7 +670,7 @@ class ReplicaInitTest {
   }
 
   private static Consumer<Coordinator> command(String group) {
-    return it -> new ReplicaInit(it, DATABASE, Optional.ofNullable(group), false).run();
+    return it -> new ReplicaInit(it, DATABASE, Optional.ofNullable(group), false).run(CONSENT);
   }
 
   private void init() {

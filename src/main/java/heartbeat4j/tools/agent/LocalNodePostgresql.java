@@ -5,9 +5,13 @@ import heartbeat4j.config.model.MediumConfig;
 import heartbeat4j.config.model.ReplicatedDatabase;
 import heartbeat4j.daemon.control.RuntimePaths;
 import heartbeat4j.linux.database.DatabaseDriver;
+import heartbeat4j.linux.database.cluster.PostgresqlCluster;
+import heartbeat4j.linux.database.cluster.PostgresqlInstance;
 import heartbeat4j.linux.database.cluster.ReplicationMembers;
 import heartbeat4j.linux.database.settings.SharedFiles;
+import heartbeat4j.linux.database.setup.FormerReplication;
 import heartbeat4j.linux.database.setup.PostgresqlSetup;
+import heartbeat4j.linux.database.setup.ReplicaLog;
 import heartbeat4j.linux.threads.Threads;
 import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.replication.model.DatabaseState;
@@ -17,6 +21,7 @@ import heartbeat4j.tools.remote.HaCommands;
 import heartbeat4j.tools.remote.NodeException;
 import java.io.Closeable;
 import java.io.File;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -63,7 +68,14 @@ public final class LocalNodePostgresql implements NodePostgresql, Closeable {
         facts.configured()
             ? toNodeFiles(steps.call(database, setupOf(database)::readConfigFiles))
             : Map.of(),
-        upstream);
+        upstream,
+        facts.configured()
+            ? steps.call(database, () -> new FormerReplication(load(database)).facts())
+            : FormerReplication.Facts.NONE);
+  }
+
+  private static PostgresqlCluster load(String database) throws IOException {
+    return PostgresqlCluster.require(PostgresqlInstance.parse(instanceOf(database)));
   }
 
   private static PostgresqlSetup setupOf(String database) {
@@ -168,6 +180,28 @@ public final class LocalNodePostgresql implements NodePostgresql, Closeable {
   }
 
   @Override
+  public Optional<ReplicaLog> readLog(String database) {
+    return steps.call(database, () -> ReplicaLog.read(load(database)));
+  }
+
+  @Override
+  public Optional<String> findReasonToCopy(String database, ReplicaLog log) {
+    String self = clusterOf(paths, database).self().text();
+    return steps.call(database, () -> log.findReasonToCopy(load(database), self));
+  }
+
+  @Override
+  public void adopt(String database, DriverOperation.Source source) {
+    AdoptedReplica replica = new AdoptedReplica(driverOf(database), clusterOf(paths, database));
+    steps.run(database, () -> replica.follow(load(database), source));
+  }
+
+  @Override
+  public List<String> dropSlots(String database, List<String> names) {
+    return steps.call(database, () -> new FormerReplication(load(database)).dropSlots(names));
+  }
+
+  @Override
   public void startCopy(String database, DriverOperation.Source source) {
     DatabaseDriver driver = driverOf(database);
     ReplicationMembers cluster = clusterOf(paths, database);
@@ -185,7 +219,7 @@ public final class LocalNodePostgresql implements NodePostgresql, Closeable {
   }
 
   /** Returns the remark of an operation that has succeeded. */
-  private static String require(String failure, Outcome outcome) {
+  static String require(String failure, Outcome outcome) {
     return switch (outcome) {
       case Outcome.Done(String remark) -> remark;
       case Outcome.Failed(String reason) -> throw new NodeException(failure + ": " + reason);
@@ -210,6 +244,7 @@ public final class LocalNodePostgresql implements NodePostgresql, Closeable {
   }
 
   private void startInBackground(String database, Supplier<String> work) {
+    steps.run(database, () -> new FormerReplication(load(database)).disableSettings());
     File parent =
         new File(steps.call(database, setupOf(database)::facts).dataDirectory()).getParentFile();
     long freeBytes = parent.getUsableSpace();

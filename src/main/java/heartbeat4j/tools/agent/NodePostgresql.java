@@ -1,9 +1,12 @@
 package heartbeat4j.tools.agent;
 
+import heartbeat4j.linux.database.setup.FormerReplication;
 import heartbeat4j.linux.database.setup.PostgresqlSetup;
+import heartbeat4j.linux.database.setup.ReplicaLog;
 import heartbeat4j.protocol.replication.model.DriverOperation;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -18,6 +21,7 @@ public interface NodePostgresql {
    * @param host the node's own IP address for replication
    * @param settings its configuration files, without those that the driver writes
    * @param upstream the address from which it receives the log now
+   * @param former nodes with version 4.5.0 omit it
    */
   record Server(
       PostgresqlSetup.Facts facts,
@@ -25,7 +29,12 @@ public interface NodePostgresql {
       boolean hasUserData,
       Optional<String> host,
       Map<String, NodeFile> settings,
-      Optional<String> upstream) {}
+      Optional<String> upstream,
+      FormerReplication.Facts former) {
+    public Server {
+      former = Objects.requireNonNullElse(former, FormerReplication.Facts.NONE);
+    }
+  }
 
   /**
    * The state of a copy.
@@ -59,6 +68,18 @@ public interface NodePostgresql {
 
   /** See {@link PostgresqlSetup#restoreRole}. Nodes with version 4.5.0 refuse it. */
   void restoreRole(String database);
+
+  /** See {@link ReplicaLog#read}. Nodes with version 4.5.0 refuse it, and the next three. */
+  Optional<ReplicaLog> readLog(String database);
+
+  /** On the primary; see {@link ReplicaLog#findReasonToCopy}. */
+  Optional<String> findReasonToCopy(String database, ReplicaLog log);
+
+  /** Lets the existing replica follow the source, and waits until it has reached its position. */
+  void adopt(String database, DriverOperation.Source source);
+
+  /** See {@link FormerReplication#dropSlots}. */
+  List<String> dropSlots(String database, List<String> names);
 
   /**
    * Begins to replace the data of a database that the cluster does not manage yet: stops the

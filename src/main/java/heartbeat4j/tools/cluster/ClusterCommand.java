@@ -74,14 +74,16 @@ public abstract class ClusterCommand implements Callable<Integer> {
   }
 
   private void reportInterruption(CommandProgress progress) {
-    String report =
-        progress.interrupt(
-            formatCommandLine(
-                spec.root().commandLine().getParseResult().originalArgs(),
-                System.getenv().containsKey("SUDO_USER")));
+    String report = progress.interrupt(typedCommand());
     // The terminal has echoed ^C, or shows the question.
     spec.commandLine().getErr().println();
     printError(report);
+  }
+
+  protected String typedCommand() {
+    return formatCommandLine(
+        spec.root().commandLine().getParseResult().originalArgs(),
+        System.getenv().containsKey("SUDO_USER"));
   }
 
   /** The command as it can be typed into a shell. */

@@ -71,6 +71,8 @@ final class CommandProgress implements Connector {
           Optional.of(new Change(node, "stopped and disabled heartbeat", false));
       case "prepareHost" -> Optional.of(new Change(node, "prepared PostgreSQL", false));
       case "preparePrimary" -> Optional.of(new Change(node, "created the replication role", false));
+      case "adopt" -> Optional.of(new Change(node, "adopted the replica", false));
+      case "dropSlots" -> Optional.of(new Change(node, "dropped the former slots", false));
       case "startCopy", "startCopyByDaemon" ->
           Optional.of(new Change(node, "begun to copy the database", false));
       case "installShared" -> Optional.of(new Change(node, "written PostgreSQL's files", false));

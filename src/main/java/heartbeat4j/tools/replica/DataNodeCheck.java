@@ -62,7 +62,8 @@ final class DataNodeCheck {
           .forEach(
               it -> add(source, "it has no user databases, but " + it.name() + " has" + elsewhere));
     }
-    checkManagement(source);
+    checkManagers(source);
+    facts.obstacles().forEach(it -> add(source, it));
     List<String> listened = ReplicaSettings.limitedAddresses(source.server().settings());
     if (!listened.isEmpty() && !listened.contains(source.address())) {
       add(
@@ -74,14 +75,7 @@ final class DataNodeCheck {
 
   /** Checks a node that is to get a copy. */
   void checkTarget(DataNode target, DataNode primary) {
-    checkManagement(target);
-    if (!target.server().architecture().equals(primary.server().architecture())) {
-      add(
-          target,
-          "its architecture is %s, but that of %s is %s; a replica needs the same one"
-              .formatted(
-                  target.server().architecture(), primary.name(), primary.server().architecture()));
-    }
+    checkReplica(target, primary);
     long neededBytes = PostgresqlSetup.bytesForCopyOf(primary.facts().dataBytes());
     if (target.facts().freeBytes() < neededBytes) {
       add(
@@ -105,20 +99,29 @@ final class DataNodeCheck {
                   + " directory to the server's user")
               .formatted(primary.name(), path));
     }
+  }
+
+  /** Checks a node that is adopted, or gets a copy. */
+  void checkReplica(DataNode target, DataNode primary) {
+    target.facts().obstacles().forEach(it -> add(target, it));
+    if (!target.server().architecture().equals(primary.server().architecture())) {
+      add(
+          target,
+          "its architecture is %s, but that of %s is %s; a replica needs the same one"
+              .formatted(
+                  target.server().architecture(), primary.name(), primary.server().architecture()));
+    }
     ReplicaSettings settings = new ReplicaSettings(primary.server(), target.server());
     for (String path : target.node().postgresql.findMissing(settings.requiredPaths())) {
       add(target, "its PostgreSQL configuration will need " + path + "; install that file there");
     }
   }
 
-  private void checkManagement(DataNode node) {
-    for (String conflict : node.facts().conflicts()) {
-      add(node, conflict + "; end that first, because only the cluster may manage replication");
-    }
-    node.facts().obstacles().forEach(it -> add(node, it));
+  void checkManagers(DataNode node) {
+    node.facts().conflicts().forEach(it -> add(node, it));
   }
 
-  private void add(DataNode node, String finding) {
+  void add(DataNode node, String finding) {
     errors.add(node.name() + ": " + finding);
   }
 

@@ -18,24 +18,30 @@ import heartbeat4j.tools.remote.NodeException;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Turns this node's running server into a replicated database. Until the last step, which adds it
- * to haresources, no daemon touches a server or a record, so all earlier steps can be repeated.
+ * Turns this node's running server, with any replicas that it has, into a replicated database.
+ * Until the last step, which adds it to haresources, no daemon touches a server or a record, so all
+ * earlier steps can be repeated.
  */
 record FirstReplicas(
     Coordinator coordinator, List<ClusterNode> nodes, DatabaseGroup group, boolean dryRun) {
   /** The command fails after this many requests for a record. */
   private static final int RECORD_ATTEMPTS_MAX = 5;
 
-  void run() {
-    ReplicaSteps steps = inspect(/* keepsCopies= */ true);
+  /** For the parameter, see {@link Adoption#choose}. */
+  void run(Optional<String> consent) {
+    DataNodeCheck check = new DataNodeCheck(group.database());
+    ReplicaSteps all = inspect(check);
+    Adoption adoption = Adoption.choose(coordinator, all.primary(), all.replicas(), consent, check);
+    ReplicaSteps steps = chooseTargets(all, adoption.adopted(), check);
     requireGroupHere();
     ConfigSource.all(coordinator).offerTo(nodes);
     nodes.forEach(this::requireSameFiles);
     Rollout rollout = editFiles();
-    printSteps(steps);
+    printSteps(steps, adoption);
     if (!confirm()) {
       return;
     }
@@ -43,10 +49,12 @@ record FirstReplicas(
     ClusterNode local = coordinator.local();
     local.postgresql.preparePrimary(resource());
     coordinator.print(local.name + ": created the replication role");
+    adoption.followPrimary(coordinator);
     for (DataNode target : steps.targets()) {
       target.node().postgresql.startCopy(resource(), local.postgresql.source(resource()));
       target.awaitCopy(coordinator, steps.primary());
     }
+    adoption.dropSlots(steps);
     createRecord(steps);
     rollOut(rollout);
   }
@@ -73,7 +81,8 @@ record FirstReplicas(
    * They now own the files of the record, so they create it, as after the loss of a majority.
    */
   void runForLoadedDatabase() {
-    ReplicaSteps steps = inspect(/* keepsCopies= */ false);
+    DataNodeCheck check = new DataNodeCheck(group.database());
+    ReplicaSteps steps = chooseTargets(inspect(check), List.of(), check);
     for (DataNode other : steps.targets()) {
       if (other.facts().running() && other.facts().data() == Data.PRIMARY) {
         throw refusal(
@@ -83,6 +92,7 @@ record FirstReplicas(
     }
     ClusterNode local = coordinator.local();
     steps.printPreparation();
+    steps.printFormerSettings(steps.all());
     steps.printStep(local.name, "store a new record that names it as primary");
     steps.printStep(local.name, "RESTART PostgreSQL, which disconnects its clients");
     steps.printCopies();
@@ -126,7 +136,8 @@ record FirstReplicas(
     return group.database().resource();
   }
 
-  private ReplicaSteps inspect(boolean keepsCopies) {
+  /** Returns the steps without any copies. */
+  private ReplicaSteps inspect(DataNodeCheck check) {
     ClusterNode local = coordinator.local();
     List<String> owners = group.line().owners();
     if (owners.size() < 2 || !owners.contains(local.name)) {
@@ -141,29 +152,31 @@ record FirstReplicas(
             .filter(it -> owners.contains(it.name) && !it.equals(local))
             .map(it -> DataNode.inspect(it, group.database()))
             .toList();
-    DataNodeCheck check = new DataNodeCheck(group.database());
     check.checkInstallation(primary);
     replicas.forEach(check::checkInstallation);
     check.refuseIfAny();
     group.requireNoOtherManager(primary.facts().dataDirectory());
     check.checkSource(primary, replicas);
+    replicas.forEach(check::checkManagers);
     check.refuseIfAny();
-    List<DataNode> targets =
-        replicas.stream().filter(it -> !keepsCopies || !follows(it, primary)).toList();
-    targets.forEach(it -> check.checkTarget(it, primary));
-    check.refuseIfAny();
-    return new ReplicaSteps(coordinator, primary, replicas, targets);
+    return new ReplicaSteps(coordinator, primary, replicas, List.of());
   }
 
-  /** An interrupted command has made this copy, which need not be repeated. */
-  private boolean follows(DataNode replica, DataNode primary) {
-    return replica.facts().prepared()
-        && replica.hasDatabaseOf(primary)
-        && replica
-            .server()
-            .upstream()
-            .filter(it -> it.equals(primary.node().postgresql.source(resource()).address()))
-            .isPresent();
+  private ReplicaSteps chooseTargets(
+      ReplicaSteps steps, List<DataNode> adopted, DataNodeCheck check) {
+    DataNode primary = steps.primary();
+    check.refuseIfAny();
+    adopted.forEach(it -> check.checkReplica(it, primary));
+    List<DataNode> targets = steps.replicas().stream().filter(it -> !adopted.contains(it)).toList();
+    targets.forEach(it -> check.checkTarget(it, primary));
+    if (adopted.isEmpty() && primary.server().former().synchronous()) {
+      check.add(
+          primary,
+          "its commits wait for a replica that is not adopted; remove synchronous_standby_names,"
+              + " and reload PostgreSQL");
+    }
+    check.refuseIfAny();
+    return new ReplicaSteps(coordinator, primary, steps.replicas(), targets);
   }
 
   private void requireGroupHere() {
@@ -218,14 +231,15 @@ record FirstReplicas(
         .anyMatch(it -> it.resource().equals(resource()) && !it.monitored());
   }
 
-  private void printSteps(ReplicaSteps steps) {
+  private void printSteps(ReplicaSteps steps, Adoption adoption) {
     steps.printPreparation();
+    steps.printFormerSettings(steps.all());
     String local = coordinator.localName();
     if (steps.primary().facts().restartNeeded()) {
       steps.printStep(local, "RESTART PostgreSQL, which disconnects its clients");
     }
     steps.printStep(local, "create the replication role");
-    steps.printCopies();
+    adoption.printSteps(steps);
     String members = String.join(", ", nodes.stream().map(it -> it.name).toList());
     steps.printStep(members, "store the record that names " + local + " as primary");
     steps.printStep(

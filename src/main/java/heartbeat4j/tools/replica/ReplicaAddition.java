@@ -26,6 +26,7 @@ record ReplicaAddition(
       return;
     }
     steps.printPreparation();
+    steps.printFormerSettings(steps.targets());
     if (!failures.isEmpty()) {
       steps.printStep(steps.primary().name(), "restore the replication role and its password");
     }
@@ -58,9 +59,11 @@ record ReplicaAddition(
     DataNode primary = all.stream().filter(it -> it.name().equals(owner)).findFirst().orElseThrow();
     List<DataNode> replicas = all.stream().filter(it -> !it.name().equals(owner)).toList();
     List<DataNode> targets = replicas.stream().filter(it -> !it.hasDatabaseOf(primary)).toList();
+    ReplicaSteps steps = new ReplicaSteps(coordinator, primary, replicas, targets);
+    steps.newcomers().forEach(check::checkManagers);
     targets.forEach(it -> check.checkTarget(it, primary));
     check.refuseIfAny();
-    return new ReplicaSteps(coordinator, primary, replicas, targets);
+    return steps;
   }
 
   /** The primary also logs in to itself, which tests the role if no replica is left. */

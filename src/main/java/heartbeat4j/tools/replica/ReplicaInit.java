@@ -23,7 +23,8 @@ import java.util.Set;
 record ReplicaInit(
     Coordinator coordinator, PostgresqlName database, Optional<String> group, boolean dryRun) {
 
-  void run() {
+  /** For the parameter, see {@link Adoption#choose}. */
+  void run(Optional<String> consent) {
     if (database.version() < PostgresqlName.VERSION_MIN) {
       throw refusal(
           "replication needs PostgreSQL %d or newer; upgrade the database with pg_upgradecluster"
@@ -56,7 +57,7 @@ record ReplicaInit(
       setup.complete();
     } else {
       nodes.forEach(ReplicaInit::requireNoChange);
-      setup.run();
+      setup.run(consent);
     }
   }
 

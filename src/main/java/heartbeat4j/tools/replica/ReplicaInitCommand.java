@@ -15,9 +15,10 @@ import picocli.CommandLine.Parameters;
     name = "init",
     description = {
       "Replicate this node's database, and add it to a group.",
-      "Reaches the nodes with ssh, lists its steps and asks first. The data directories of the"
-          + " other nodes are renamed, never deleted. For a database that is already replicated,"
-          + " it sets up the nodes that are new or reinstalled, and repairs their logins."
+      "Reaches the nodes with ssh, lists its steps and asks first. Existing replicas are adopted"
+          + " without a copy. Other data directories are renamed, never deleted. For a database"
+          + " that the cluster already replicates, it sets up the nodes that are new or"
+          + " reinstalled, and repairs their logins."
     })
 final class ReplicaInitCommand extends ClusterCommand {
   @Parameters(
@@ -32,6 +33,9 @@ final class ReplicaInitCommand extends ClusterCommand {
       description = "The group that gets the database; required if there are several.")
   private String group;
 
+  @Option(names = "--copy", description = "Replace a replica that cannot be adopted by a copy.")
+  private boolean copy;
+
   @Option(names = "--dry-run", description = "Check and list the steps, but change nothing.")
   private boolean dryRun;
 
@@ -44,6 +48,7 @@ final class ReplicaInitCommand extends ClusterCommand {
                     ConfigText.quoted(database)
                         + " is not a database; give postgresql::VERSION/NAME, such as"
                         + " postgresql::15/main"));
-    new ReplicaInit(coordinator, name, Optional.ofNullable(group), dryRun).run();
+    Optional<String> consent = copy ? Optional.empty() : Optional.of(typedCommand() + " --copy");
+    new ReplicaInit(coordinator, name, Optional.ofNullable(group), dryRun).run(consent);
   }
 }

@@ -51,6 +51,15 @@ record ReplicaSteps(
         "let PostgreSQL listen on the network, and disable its start at boot");
   }
 
+  void printFormerSettings(List<DataNode> nodes) {
+    for (DataNode node : nodes) {
+      for (Map.Entry<String, List<String>> file : node.server().former().settings().entrySet()) {
+        String names = String.join(", ", file.getValue().stream().distinct().toList());
+        printStep(node.name(), "comment out in " + file.getKey() + ": " + names);
+      }
+    }
+  }
+
   void printCopies() {
     for (DataNode target : targets) {
       String rename =

@@ -26,7 +26,7 @@ public record SourceServer(
   private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
   /** It returns no row on a replica. The lines of the history file follow that row. */
-  private static final String QUERY =
+  public static final String QUERY =
       """
       SELECT (pg_control_system()).system_identifier, timeline, pg_current_wal_flush_lsn(),
         (pg_control_checkpoint()).timeline_id, (pg_control_init()).bytes_per_wal_segment,
@@ -75,7 +75,8 @@ public record SourceServer(
         TIMEOUT);
   }
 
-  private static SourceServer parse(String address, List<List<String>> rows) {
+  /** Reads the answer to {@link #QUERY}. */
+  public static SourceServer parse(String address, List<List<String>> rows) {
     List<String> row = rows.getFirst();
     List<String> history = rows.stream().skip(1).map(it -> String.join("\t", it)).toList();
     return new SourceServer(

@@ -92,7 +92,7 @@ public final class PostgresqlSetup {
    * @param restartNeeded the server runs, and {@link #preparePrimary} would restart it
    * @param archiving archive_mode is on, but not "always"
    * @param prepared {@link #prepareHost} has run here
-   * @param conflicts clauses about replication that something else manages
+   * @param conflicts clauses about other programs that control the server, with the remedies
    * @param obstacles clauses about why this cluster cannot be replicated, such as tablespaces
    * @param logParent where a copy creates its log directory; empty if that is in the data
    */
@@ -202,6 +202,8 @@ public final class PostgresqlSetup {
   public Map<String, ConfigFile> readConfigFiles() throws IOException {
     Map<String, ConfigFile> files = new SharedFiles(PostgresqlCluster.require(instance)).read();
     files.remove(SharedFiles.ALTER_SYSTEM);
+    files.replaceAll(
+        (_, it) -> new ConfigFile(FormerReplication.withoutSettings(it.text()), it.mode()));
     return files;
   }
 
@@ -264,6 +266,7 @@ public final class PostgresqlSetup {
     // No daemon keeps the log for the first copies.
     KeepSize keepSize = new KeepSize(cluster);
     keepSize.store(keepSize.fit(KeepSize.RAISED));
+    new FormerReplication(cluster).releasePrimary();
     control.reload(cluster);
     new DataIdentity(cluster).setTrusted(true);
     control.startAndWait(cluster);

@@ -1,5 +1,7 @@
 package heartbeat4j.linux.database.setup;
 
+import heartbeat4j.linux.database.cluster.ClusterProcesses;
+import heartbeat4j.linux.database.cluster.ConnectionStrings;
 import heartbeat4j.linux.database.cluster.DiskLayout;
 import heartbeat4j.linux.database.cluster.PathStamp;
 import heartbeat4j.linux.database.cluster.PostgresqlCluster;
@@ -35,8 +37,20 @@ public final class SetupSurvey {
         current_setting('wal_level') = 'minimal'
         OR current_setting('max_wal_senders')::int < %d
         OR NOT (current_setting('wal_log_hints')::bool OR current_setting('data_checksums')::bool)
+        OR EXISTS (SELECT FROM pg_settings
+          WHERE source = 'command line' OR (pending_restart AND pg_is_in_recovery()))
       """
           .formatted(DerivedFiles.SENDERS_MIN);
+
+  private static final String OPTIONS_QUERY =
+      """
+      SELECT name, setting FROM pg_settings
+      WHERE name = 'config_file' OR (source = 'command line' AND name <> 'listen_addresses')
+      """;
+
+  private static final String SESSION_REMEDY =
+      "; the server's user needs a local session, so check unix_socket_directories, and that"
+          + " pg_hba.conf has a rule such as: local all postgres peer";
 
   private static final Pattern RELEASE =
       Pattern.compile("\\(PostgreSQL\\) ([0-9]+)\\.([0-9]{1,4})");
@@ -78,7 +92,8 @@ public final class SetupSurvey {
 
   PostgresqlSetup.Facts facts() throws IOException {
     Optional<Postmaster> postmaster = control.find(cluster);
-    boolean prepared = PathStamp.exists(cluster.instance().passwordFile());
+    List<List<String>> sessions =
+        query(cluster, "SELECT DISTINCT application_name FROM pg_stat_activity");
     boolean supported = cluster.instance().version() >= PostgresqlName.VERSION_MIN;
     String archiveMode = config.value("archive_mode").orElse("off");
     return new PostgresqlSetup.Facts(
@@ -96,8 +111,8 @@ public final class SetupSurvey {
         config.value("archive_mode").isPresent()
             && !config.isOff("archive_mode")
             && !archiveMode.equalsIgnoreCase("always"),
-        prepared,
-        findConflicts(prepared),
+        PathStamp.exists(cluster.instance().passwordFile()),
+        new OtherManagers(cluster).find(sessions.stream().map(List::getFirst).toList()),
         findObstacles(),
         new DiskLayout(cluster).logParent().map(Path::toString).orElse(""));
   }
@@ -106,7 +121,35 @@ public final class SetupSurvey {
     List<String> row =
         PsqlSession.runOnce(cluster, control.localConnection(cluster), RESTART_QUERY, TIMEOUT)
             .getFirst();
-    return ListenAddresses.parse(row.get(0)).isLocalOnly() || row.get(1).equals("t");
+    return ListenAddresses.parse(row.get(0)).isLocalOnly()
+        || row.get(1).equals("t")
+        || runsOutsideItsUnit();
+  }
+
+  /** systemd could then neither reload nor restart it, nor stop it cleanly at a shutdown. */
+  private boolean runsOutsideItsUnit() throws IOException {
+    Optional<Postmaster> postmaster = control.find(cluster);
+    return isDebians()
+        && cluster.instance().usesSystemd()
+        && postmaster.isPresent()
+        && !ClusterProcesses.Entry.read(postmaster.get().process().pid(), "cgroup")
+            .contains("/" + cluster.instance().unit());
+  }
+
+  private boolean isDebians() {
+    return cluster.instance().unit().startsWith("postgresql@");
+  }
+
+  /** Returns no rows unless the server accepts sessions. */
+  static List<List<String>> query(PostgresqlCluster cluster, String sql) throws IOException {
+    Optional<Postmaster> postmaster = Postmaster.find(cluster).filter(Postmaster::ready);
+    try {
+      return postmaster.isEmpty()
+          ? List.of()
+          : PsqlSession.runOnce(cluster, ConnectionStrings.local(postmaster.get()), sql, TIMEOUT);
+    } catch (IOException e) {
+      throw new IOException(e.getMessage() + SESSION_REMEDY, e);
+    }
   }
 
   private long freeBytes() throws IOException {
@@ -117,31 +160,31 @@ public final class SetupSurvey {
     return Files.getFileStore(directory).getUsableSpace();
   }
 
-  private List<String> findConflicts(boolean prepared) throws IOException {
-    List<String> conflicts = new ArrayList<>();
-    PostgresqlConfig operators = config.operators();
-    for (String name : List.of("synchronous_standby_names", "primary_conninfo")) {
-      operators
-          .find(name)
-          .filter(it -> !it.value().isEmpty())
-          .ifPresent(it -> conflicts.add(name + " is set in " + it.file()));
-    }
-    if (!prepared && cluster.data() == Data.REPLICA) {
-      conflicts.add("the server is already a replica");
-    }
-    if (PathStamp.exists(cluster.dataDirectory().resolve("patroni.dynamic.json"))) {
-      conflicts.add("Patroni manages " + cluster.dataDirectory());
-    }
-    for (String manager : List.of("repmgr", "pgautofailover")) {
-      if (config.value("shared_preload_libraries").orElse("").contains(manager)) {
-        conflicts.add("shared_preload_libraries loads " + manager);
+  /** The cluster starts the server only with its files. They may widen listen_addresses. */
+  private List<String> findLostOptions() throws IOException {
+    List<String> lost = new ArrayList<>();
+    Path own = cluster.instance().configFile();
+    for (List<String> option : query(cluster, OPTIONS_QUERY)) {
+      String name = option.get(0);
+      String value = option.get(1);
+      if (name.equals("config_file")) {
+        if (isDebians() && !Files.isSameFile(Path.of(value), own)) {
+          lost.add(
+              "its server runs with %s; move those settings to %s, and restart it with that file"
+                  .formatted(value, own));
+        }
+      } else if (config.find(name).equals(config.operators().find(name))
+          && !cluster.showSetting(name).output().strip().equals(value)) {
+        lost.add(
+            "its server has %s = '%s' only from its command line; also set that in %s"
+                .formatted(name, value, config.find(name).map(it -> it.file()).orElse(own)));
       }
     }
-    return conflicts;
+    return lost;
   }
 
   private List<String> findObstacles() throws IOException {
-    List<String> obstacles = new ArrayList<>();
+    List<String> obstacles = findLostOptions();
     String version =
         ProgramErrors.outputOf("postgres", cluster.program("postgres", "-V").run(TIMEOUT));
     findOutdatedRelease(version).ifPresent(obstacles::add);
