@@ -280,7 +280,7 @@ class ArchitectureTest {
         .check(product.that(resideOutsideOfPackage("heartbeat4j.linux..")));
   }
 
-  /** The exceptions read /proc, or write to /etc/systemd. */
+  /** The exceptions read /proc, or use root's own directories in /etc. */
   @Test
   void databaseFilesAreOpenedAndChangedOnlyAsTheirOwner() {
     Set<String> fileApis =
@@ -314,6 +314,8 @@ class ArchitectureTest {
             "DiskProbe.countWrites",
             "ServerPackage.isDpkgWorking",
             "DiskLayout.findMountInTheWay",
+            "NamedLayout.read",
+            "LayoutChange.writeAsRoot",
             "PostgresqlSetup.disableAutomaticStarts"),
         users);
   }

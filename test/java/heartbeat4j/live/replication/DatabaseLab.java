@@ -113,6 +113,17 @@ public final class DatabaseLab implements AutoCloseable {
     return build(role, DatabaseLab::installPackages);
   }
 
+  /** Hosts without a database; the action runs on each data node at each boot. */
+  static DatabaseLab withoutDatabase(Carol role, Consumer<LabHost> boot) {
+    return build(
+        role,
+        it -> {
+          it.dataNodeBoot = boot;
+          it.lab.hosts().forEach(it::boot);
+          it.installSsh();
+        });
+  }
+
   /**
    * A cluster whose status is OK, with the replicated database "shop" on alice. The client may log
    * in to it as "shop", without a password.
@@ -158,6 +169,10 @@ public final class DatabaseLab implements AutoCloseable {
   private void installPackages() {
     lab.hosts().forEach(this::boot);
     dataNodes().forEach(DatabaseLab::reinstallPostgresql);
+    installSsh();
+  }
+
+  private void installSsh() {
     try {
       LabSsh.install(lab);
     } catch (IOException e) {

@@ -1,5 +1,6 @@
 package heartbeat4j.tools.cluster;
 
+import heartbeat4j.linux.database.cluster.NamedLayout;
 import heartbeat4j.linux.database.cluster.TimelineHistory;
 import heartbeat4j.linux.database.setup.FormerReplication;
 import heartbeat4j.linux.database.setup.PostgresqlSetup;
@@ -24,6 +25,7 @@ public final class MockPostgresql implements NodePostgresql {
 
   public boolean installed = true;
   public boolean configured = true;
+  public Optional<NamedLayout> layout = Optional.empty();
   public boolean running = true;
   public Data data = Data.PRIMARY;
   Optional<String> copiedSystemId = Optional.empty();
@@ -97,6 +99,29 @@ public final class MockPostgresql implements NodePostgresql {
             logParent);
     return new Server(
         facts, architecture, hasUserData, Optional.of(host.address), settings, upstream, former);
+  }
+
+  @Override
+  public Optional<NamedLayout> readLayout(String database) {
+    return layout;
+  }
+
+  @Override
+  public List<String> planLayout(String database, NamedLayout wanted) {
+    return layout.equals(Optional.of(wanted)) ? List.of() : List.of("use " + wanted.programs());
+  }
+
+  @Override
+  public void changeLayout(String database, NamedLayout wanted) {
+    layout = Optional.of(wanted);
+    installed = true;
+    configured = true;
+    events.add("change layout on " + host.name);
+  }
+
+  @Override
+  public Optional<String> findNamedCommand(String database, String action) {
+    return layout.map(it -> it.programs() + "/pg_ctl " + action);
   }
 
   @Override

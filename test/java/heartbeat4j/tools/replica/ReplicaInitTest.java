@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.linux.database.cluster.DiskLayout;
+import heartbeat4j.linux.database.cluster.NamedLayout;
 import heartbeat4j.linux.database.setup.FormerReplication;
 import heartbeat4j.linux.state.ReplicationFile;
 import heartbeat4j.protocol.model.NodeName;
@@ -667,6 +668,33 @@ class ReplicaInitTest {
     cluster.run("alice", it -> new NodeReplacement(it, "carol", "dave", false).run());
 
     assertFalse(cluster.output.toString().contains("incomplete"), cluster.output::toString);
+  }
+
+  @Test
+  void layoutIsChangedFirstAndNamedOnlyOnce() {
+    alice.postgresql.installed = false;
+    bob.postgresql.installed = false;
+    // An interrupted command has reached only alice.
+    alice.postgresql.changeLayout(RESOURCE, new NamedLayout("/opt/pg/bin", "/srv/pg", List.of()));
+
+    init();
+
+    assertEquals(
+        List.of("change layout on alice", "change layout on bob", "prepare alice"),
+        cluster.events.subList(0, 3));
+    assertEquals(alice.postgresql.layout, bob.postgresql.layout);
+    assertEquals(Optional.empty(), carol.postgresql.layout);
+  }
+
+  @Test
+  void layoutIsRefusedForANodeOfThePreviousRelease() {
+    alice.postgresql.layout = Optional.of(new NamedLayout("/opt/pg/bin", "/srv/pg", List.of()));
+    bob.version = "4.5.0";
+
+    String message = String.valueOf(assertThrows(NodeException.class, this::init).getMessage());
+
+    assertTrue(message.contains("bob: its heartbeat4j supports only Debian's layout"), message);
+    assertEquals(List.of(), cluster.events);
   }
 
   private static Consumer<Coordinator> command(String group) {

@@ -69,7 +69,7 @@ final class DatabaseChecks {
     Optional<PostgresqlName> name = PostgresqlName.ofInstance(database.instance());
     if (name.isEmpty()) {
       place.error(
-          "%s: expected the version and the name that pg_lsclusters shows; write for example %s",
+          "%s: expected the major version and the cluster's name; write for example %s",
           quoted, DatabaseResource.EXAMPLE);
     } else if (name.get().version() < PostgresqlName.VERSION_MIN) {
       place.error(
@@ -123,9 +123,12 @@ final class DatabaseChecks {
       // A warning would change the exit code of ha check --strict.
       place.note(
           "this host has no cluster %s; correct the name as pg_lsclusters shows it, or create the"
-              + " cluster",
+              + " cluster; in other layouts than Debian's, run ha replica init",
           database.instance());
     }
+    bootServices
+        .bootStartWarning("heartbeat-" + unitOf(database).replace('@', '-'))
+        .ifPresent(it -> place.warn("%s", it));
     if (automatic) {
       place.warn(
           "%s is also started at boot; on every node, write \"manual\" in %s",

@@ -52,7 +52,7 @@ public final class SystemdUnits {
         + ".mount";
   }
 
-  static String withUnitSuffix(String name) {
+  public static String withUnitSuffix(String name) {
     return TYPED.matcher(name).matches() ? name : name + SERVICE;
   }
 

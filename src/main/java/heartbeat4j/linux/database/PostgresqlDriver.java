@@ -41,7 +41,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeoutException;
 
-/** Operates a PostgreSQL cluster in Debian's layout. */
+/** Operates a PostgreSQL cluster. */
 final class PostgresqlDriver implements DatabaseDriver {
   /** A longer checkpoint fails the operation, and continues in the server. */
   private static final Duration CHECKPOINT_MAX = Duration.ofMinutes(10);

@@ -36,6 +36,11 @@ public final class VersionFloor {
     return !version.equals(PeerVersion.HEARTBEAT_3) && !isBefore(version, "5.0.0");
   }
 
+  /** Whether a node of that version can run PostgreSQL in other layouts than Debian's. */
+  public static boolean supportsLayouts(String version) {
+    return !isBefore(version, "5.0.0");
+  }
+
   private static boolean isBefore(String version, String release) {
     Matcher number = NUMBER.matcher(version);
     return number.lookingAt()

@@ -65,6 +65,6 @@ record AdoptedReplica(DatabaseDriver driver, ReplicationMembers members) {
     }
     throw new IOException(
         "the replica does not stream; correct the cause in %s, and run the command again"
-            .formatted(cluster.instance().logFile()));
+            .formatted(cluster.logPlace()));
   }
 }

@@ -5,11 +5,13 @@ import heartbeat4j.config.model.MediumConfig;
 import heartbeat4j.config.model.ReplicatedDatabase;
 import heartbeat4j.daemon.control.RuntimePaths;
 import heartbeat4j.linux.database.DatabaseDriver;
+import heartbeat4j.linux.database.cluster.NamedLayout;
 import heartbeat4j.linux.database.cluster.PostgresqlCluster;
 import heartbeat4j.linux.database.cluster.PostgresqlInstance;
 import heartbeat4j.linux.database.cluster.ReplicationMembers;
 import heartbeat4j.linux.database.settings.SharedFiles;
 import heartbeat4j.linux.database.setup.FormerReplication;
+import heartbeat4j.linux.database.setup.LayoutChange;
 import heartbeat4j.linux.database.setup.PostgresqlSetup;
 import heartbeat4j.linux.database.setup.ReplicaLog;
 import heartbeat4j.linux.threads.Threads;
@@ -129,6 +131,40 @@ public final class LocalNodePostgresql implements NodePostgresql, Closeable {
     Map<String, NodeFile> files = new TreeMap<>();
     found.forEach((name, file) -> files.put(name, NodeFile.of(file.text(), file.mode())));
     return files;
+  }
+
+  @Override
+  public Optional<NamedLayout> readLayout(String database) {
+    return resolve(instanceOf(database)).layout();
+  }
+
+  /** It touches no disk of the database, which may hang. */
+  static PostgresqlInstance resolve(String instance) {
+    try {
+      return PostgresqlInstance.parse(instance).resolve();
+    } catch (IOException e) {
+      throw new NodeException(String.valueOf(e.getMessage()));
+    }
+  }
+
+  @Override
+  public List<String> planLayout(String database, NamedLayout layout) {
+    return steps.call(database, () -> changeOf(database, layout).plan());
+  }
+
+  @Override
+  public void changeLayout(String database, NamedLayout layout) {
+    steps.run(database, () -> changeOf(database, layout).run());
+  }
+
+  private static LayoutChange changeOf(String database, NamedLayout layout) {
+    return new LayoutChange(resolve(instanceOf(database)), layout);
+  }
+
+  @Override
+  public Optional<String> findNamedCommand(String database, String action) {
+    PostgresqlInstance instance = resolve(instanceOf(database));
+    return instance.layout().map(_ -> instance.command(action));
   }
 
   @Override

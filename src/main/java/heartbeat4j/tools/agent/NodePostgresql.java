@@ -1,6 +1,9 @@
 package heartbeat4j.tools.agent;
 
+import heartbeat4j.linux.database.cluster.NamedLayout;
+import heartbeat4j.linux.database.cluster.PostgresqlInstance;
 import heartbeat4j.linux.database.setup.FormerReplication;
+import heartbeat4j.linux.database.setup.LayoutChange;
 import heartbeat4j.linux.database.setup.PostgresqlSetup;
 import heartbeat4j.linux.database.setup.ReplicaLog;
 import heartbeat4j.protocol.replication.model.DriverOperation;
@@ -45,6 +48,18 @@ public interface NodePostgresql {
 
   /** Changes nothing. */
   Server inspectServer(String database);
+
+  /** Empty for Debian's layout. Nodes with version 4.5.0 refuse this and the next three methods. */
+  Optional<NamedLayout> readLayout(String database);
+
+  /** See {@link LayoutChange#plan}. */
+  List<String> planLayout(String database, NamedLayout layout);
+
+  /** See {@link LayoutChange#run}. */
+  void changeLayout(String database, NamedLayout layout);
+
+  /** See {@link PostgresqlInstance#command}; empty for Debian's layout. */
+  Optional<String> findNamedCommand(String database, String action);
 
   /** Those of these absolute paths that do not exist. */
   List<String> findMissing(List<String> paths);

@@ -89,7 +89,7 @@ record ServiceInspector(RuntimePaths paths, HostFacts host, Systemctl systemctl)
     } catch (IOException e) {
       throw new NodeException(String.valueOf(e.getMessage()));
     }
-    String remedy = "run there: pg_ctlcluster " + instance.replace('/', ' ') + " stop";
+    String remedy = "run there: " + LocalNodePostgresql.resolve(instance).command("stop");
     return new HostInspection.Service(true, runsAsPrimary, false, remedy, Optional.empty());
   }
 

@@ -4,6 +4,7 @@ import heartbeat4j.config.ConfigFiles;
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.daemon.control.Version;
 import heartbeat4j.protocol.membership.VersionFloor;
+import heartbeat4j.protocol.model.resource.PostgresqlName;
 import heartbeat4j.tools.agent.AppliedFiles;
 import heartbeat4j.tools.agent.DaemonView;
 import heartbeat4j.tools.agent.FileHistory;
@@ -102,6 +103,23 @@ public final class ClusterNode {
                   Version.text(),
                   VersionFloor.RELEASE));
     }
+  }
+
+  public boolean supportsLayouts() {
+    return VersionFloor.supportsLayouts(session.version());
+  }
+
+  /** The command with which an operator starts or stops the database's server on this node. */
+  public String serverCommand(PostgresqlName database, String action) {
+    return findNamedCommand(database, action)
+        .orElse(database.command("pg_ctlcluster") + " " + action);
+  }
+
+  /** Empty for Debian's layout, and for a node without the database. */
+  Optional<String> findNamedCommand(PostgresqlName database, String action) {
+    return supportsLayouts()
+        ? postgresql.findNamedCommand(database.resource(), action)
+        : Optional.empty();
   }
 
   /** Call after {@link #daemon} is set. */

@@ -69,6 +69,7 @@ final class CommandProgress implements Connector {
       case "enableAndStart" -> Optional.of(new Change(node, "started heartbeat", false));
       case "disableAndStop" ->
           Optional.of(new Change(node, "stopped and disabled heartbeat", false));
+      case "changeLayout" -> Optional.of(new Change(node, "changed the layout", false));
       case "prepareHost" -> Optional.of(new Change(node, "prepared PostgreSQL", false));
       case "preparePrimary" -> Optional.of(new Change(node, "created the replication role", false));
       case "adopt" -> Optional.of(new Change(node, "adopted the replica", false));

@@ -13,20 +13,18 @@ final class DatabaseRemoval {
   private static final String NEXT_STEPS =
       """
       %1$s is no longer replicated, and nothing starts its server. To run it without the cluster,
-      stop the other data nodes with %2$s stop, and run on %3$s:
+      stop the other data nodes with %2$s, and run on %3$s:
         rm -f /etc/postgresql/%4$s/conf.d/zz-heartbeat-synchronous.conf
         rm -f /etc/postgresql/%4$s/conf.d/zz-heartbeat-log.conf
-        echo auto > /etc/postgresql/%4$s/start.conf
-        systemctl daemon-reload
-        %2$s start
+        %6$s
       To replicate it again afterwards, run there: %5$s\
       """;
 
   private final Coordinator coordinator;
   private final List<ClusterNode> nodes;
 
-  /** Each removed database, with the node that has its newest commits. */
-  private final Map<PostgresqlName, String> primaries = new LinkedHashMap<>();
+  /** Each removed database, with the advice for the time afterwards. */
+  private final Map<PostgresqlName, String> removed = new LinkedHashMap<>();
 
   /** Create it before the rollout, while the nodes have the former files and the records. */
   DatabaseRemoval(Coordinator coordinator, List<ClusterNode> nodes) {
@@ -42,7 +40,7 @@ final class DatabaseRemoval {
         .flatMap(it -> ReplicatedDatabases.namedIn(it).stream())
         .distinct()
         .filter(it -> !kept.contains(it))
-        .forEach(it -> primaries.put(it, describePrimary(it)));
+        .forEach(it -> removed.put(it, describeNextSteps(it)));
   }
 
   private String describePrimary(PostgresqlName database) {
@@ -53,7 +51,7 @@ final class DatabaseRemoval {
   }
 
   void printWarnings() {
-    primaries.forEach((database, _) ->
+    removed.forEach((database, _) ->
         coordinator.print(
             "warning: this STOPS %s and ends its replication, which only %s sets up again"
                 .formatted(database.resource(), database.initCommand())));
@@ -63,7 +61,7 @@ final class DatabaseRemoval {
   void retireRecordsOfStoppedNodes() {
     for (ClusterNode node : nodes.stream().filter(it -> it.daemon.isEmpty()).toList()) {
       try {
-        primaries.forEach((database, _) -> node.replication.retireRecord(database.resource()));
+        removed.forEach((database, _) -> node.replication.retireRecord(database.resource()));
       } catch (NodeException e) {
         coordinator.print("warning: the replication record stays on " + e.getMessage());
       }
@@ -71,17 +69,23 @@ final class DatabaseRemoval {
   }
 
   List<String> nextSteps() {
-    return primaries.entrySet().stream()
-        .map(it -> describeNextSteps(it.getKey(), it.getValue()))
-        .toList();
+    return List.copyOf(removed.values());
   }
 
-  private static String describeNextSteps(PostgresqlName database, String primary) {
+  private String describeNextSteps(PostgresqlName database) {
+    ReplicatedDatabases databases = new ReplicatedDatabases(coordinator, nodes);
+    String start =
+        databases
+            .findNamedCommand(database, "enable")
+            .orElse(
+                "echo auto > /etc/postgresql/%s/start.conf\n  systemctl daemon-reload\n  %s start"
+                    .formatted(database.instance(), database.command("pg_ctlcluster")));
     return NEXT_STEPS.formatted(
         database.resource(),
-        database.command("pg_ctlcluster"),
-        primary,
+        databases.serverCommand(database, "stop"),
+        describePrimary(database),
         database.instance(),
-        database.initCommand());
+        database.initCommand(),
+        start);
   }
 }

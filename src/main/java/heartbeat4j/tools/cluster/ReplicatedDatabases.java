@@ -123,8 +123,18 @@ public record ReplicatedDatabases(Coordinator coordinator, List<ClusterNode> nod
   void printRemainsOn(String departed) {
     for (PostgresqlName database : databases()) {
       coordinator.print(
-          "%s: keeps any data of %s; if a replica runs there, stop it with: %s stop"
-              .formatted(departed, database.resource(), database.command("pg_ctlcluster")));
+          "%s: keeps any data of %s; if a replica runs there, stop it with: %s"
+              .formatted(departed, database.resource(), serverCommand(database, "stop")));
     }
+  }
+
+  /** The operator's command on the data nodes; the other members do not know the layout. */
+  String serverCommand(PostgresqlName database, String action) {
+    return findNamedCommand(database, action)
+        .orElse(database.command("pg_ctlcluster") + " " + action);
+  }
+
+  Optional<String> findNamedCommand(PostgresqlName database, String action) {
+    return nodes.stream().flatMap(it -> it.findNamedCommand(database, action).stream()).findFirst();
   }
 }

@@ -23,15 +23,16 @@ final class DataNodeCheck {
     if (!facts.installed()) {
       add(
           node,
-          ("PostgreSQL %1$d is not installed in /usr/lib/postgresql. All nodes need the same major"
-                  + " version, in the layout of Debian's packages; run there: apt install"
-                  + " postgresql-%1$d")
+          ("PostgreSQL %1$d is not installed in /usr/lib/postgresql, and all nodes need the same"
+                  + " major version. If it is elsewhere, add --bindir and --data; for Debian's"
+                  + " packages, run there: apt install postgresql-%1$d")
               .formatted(database.version()));
     } else if (!facts.configured()) {
       add(
           node,
-          ("it has no PostgreSQL cluster %s in /etc/postgresql, and only Debian's layout is"
-                  + " supported; check the name with pg_lsclusters, or run there: %s")
+          ("it has no PostgreSQL cluster %s in /etc/postgresql. If Debian's commands have not"
+                  + " created it, add --bindir and --data; otherwise check the name with"
+                  + " pg_lsclusters, or run there: %s")
               .formatted(database.instance(), database.command("pg_createcluster")));
     }
     if (node.server().host().isEmpty()) {
@@ -54,8 +55,8 @@ final class DataNodeCheck {
     } else if (!facts.running()) {
       add(
           source,
-          "its PostgreSQL server is stopped; if this node has the data, run: %s start"
-              .formatted(database.command("pg_ctlcluster")));
+          "its PostgreSQL server is stopped; if this node has the data, run: %s"
+              .formatted(source.node().serverCommand(database, "start")));
     } else if (!source.server().hasUserData()) {
       replicas.stream()
           .filter(it -> it.server().hasUserData() && !it.hasDatabaseOf(source))

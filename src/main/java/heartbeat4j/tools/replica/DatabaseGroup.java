@@ -2,6 +2,7 @@ package heartbeat4j.tools.replica;
 
 import static heartbeat4j.tools.remote.NodeException.refusal;
 
+import heartbeat4j.config.host.SystemdUnits;
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.DatabaseResource;
 import heartbeat4j.config.secrets.MessageMasker;
@@ -19,6 +20,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -106,8 +108,14 @@ record DatabaseGroup(Layout layout, Line line, PostgresqlName database) {
     return placed.get().nodes().getFirst();
   }
 
-  /** Refuses if another resource starts the server, or moves its data between the nodes. */
-  void requireNoOtherManager(String dataDirectory) {
+  /**
+   * Refuses if another resource starts the server, or moves its data between the nodes.
+   *
+   * @param units start the server too, besides Debian's
+   * @param startCommand for the server that the given resource has run
+   */
+  void requireNoOtherManager(
+      String dataDirectory, List<String> units, UnaryOperator<String> startCommand) {
     for (Line other : layout.lines()) {
       for (Resource resource : other.resources().stream().map(Resource::parse).toList()) {
         String subject = "group %s has %s".formatted(nameOf(other), resource.publicName());
@@ -118,12 +126,13 @@ record DatabaseGroup(Layout layout, Line line, PostgresqlName database) {
               "%s, which mounts %s; move the data to a disk that only this node uses"
                   .formatted(subject, dataDirectory));
         }
-        if (database.isStartedBy(resource)) {
+        if (database.isStartedBy(resource)
+            || units.contains(SystemdUnits.withUnitSuffix(resource.script()))) {
           throw refusal(
               ("%s, which would start and stop the same server\nremove that resource and its"
-                      + " monitor, and run ha apply, which stops the server; then run %s start,"
+                      + " monitor, and run ha apply, which stops the server; then run %s,"
                       + " and this command again")
-                  .formatted(subject, database.command("pg_ctlcluster")));
+                  .formatted(subject, startCommand.apply(resource.script())));
         }
       }
     }

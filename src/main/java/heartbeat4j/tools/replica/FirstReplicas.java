@@ -86,8 +86,8 @@ record FirstReplicas(
     for (DataNode other : steps.targets()) {
       if (other.facts().running() && other.facts().data() == Data.PRIMARY) {
         throw refusal(
-            "%s: its server is a primary too; if this node has the data, run there: %s stop"
-                .formatted(other.name(), group.database().command("pg_ctlcluster")));
+            "%s: its server is a primary too; if this node has the data, run there: %s"
+                .formatted(other.name(), other.node().serverCommand(group.database(), "stop")));
       }
     }
     ClusterNode local = coordinator.local();
@@ -155,7 +155,10 @@ record FirstReplicas(
     check.checkInstallation(primary);
     replicas.forEach(check::checkInstallation);
     check.refuseIfAny();
-    group.requireNoOtherManager(primary.facts().dataDirectory());
+    group.requireNoOtherManager(
+        primary.facts().dataDirectory(),
+        List.of(),
+        _ -> local.serverCommand(group.database(), "start"));
     check.checkSource(primary, replicas);
     replicas.forEach(check::checkManagers);
     check.refuseIfAny();

@@ -2,6 +2,7 @@ package heartbeat4j.tools.replica;
 
 import static heartbeat4j.tools.remote.NodeException.refusal;
 
+import heartbeat4j.linux.database.cluster.NamedLayout;
 import heartbeat4j.linux.database.setup.PostgresqlSetup;
 import heartbeat4j.protocol.model.resource.PostgresqlName;
 import heartbeat4j.tools.agent.DaemonView;
@@ -23,11 +24,16 @@ import java.util.Set;
 record ReplicaInit(
     Coordinator coordinator, PostgresqlName database, Optional<String> group, boolean dryRun) {
 
-  /** For the parameter, see {@link Adoption#choose}. */
+  /** For a database in Debian's layout, or one whose layout has been named before. */
   void run(Optional<String> consent) {
+    run(consent, Optional.empty());
+  }
+
+  /** For the consent, see {@link Adoption#choose}. */
+  void run(Optional<String> consent, Optional<NamedLayout> named) {
     if (database.version() < PostgresqlName.VERSION_MIN) {
       throw refusal(
-          "replication needs PostgreSQL %d or newer; upgrade the database with pg_upgradecluster"
+          "replication needs PostgreSQL %d or newer; upgrade the database first"
               .formatted(PostgresqlName.VERSION_MIN));
     }
     PostgresqlSetup.of(database.instance())
@@ -40,6 +46,9 @@ record ReplicaInit(
     NodeReplication.Layout layout = coordinator.local().replication.layout();
     requireMajority(layout, members);
     DatabaseGroup chosen = DatabaseGroup.choose(layout, database, group);
+    if (!new LayoutStep(coordinator, nodes, chosen).run(named, dryRun)) {
+      return;
+    }
     FirstReplicas setup = new FirstReplicas(coordinator, nodes, chosen, dryRun);
     if (nodes.stream().allMatch(it -> lists(it.present) && lists(it.loaded))) {
       if (new ReplicatedDatabases(coordinator, nodes).findRecordInForce(database).isPresent()) {

@@ -1,10 +1,14 @@
 package heartbeat4j.tools.replica;
 
+import heartbeat4j.config.host.SystemdUnits;
 import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.linux.database.cluster.NamedLayout;
 import heartbeat4j.protocol.model.resource.PostgresqlName;
 import heartbeat4j.tools.cluster.ClusterCommand;
 import heartbeat4j.tools.cluster.Coordinator;
 import heartbeat4j.tools.common.CompletionPlaceholders;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -23,7 +27,8 @@ import picocli.CommandLine.Parameters;
 final class ReplicaInitCommand extends ClusterCommand {
   @Parameters(
       paramLabel = "DATABASE",
-      description = "The version and name that pg_lsclusters shows, as in postgresql::15/main.")
+      description =
+          "The major version and a name, as in postgresql::15/main; on Debian, see pg_lsclusters.")
   private String database;
 
   @Option(
@@ -35,6 +40,24 @@ final class ReplicaInitCommand extends ClusterCommand {
 
   @Option(names = "--copy", description = "Replace a replica that cannot be adopted by a copy.")
   private boolean copy;
+
+  @Option(
+      names = "--bindir",
+      paramLabel = "DIR",
+      description = "The server's programs, for a layout other than Debian's.")
+  private Path programs;
+
+  @Option(
+      names = "--data",
+      paramLabel = "DIR",
+      description = "With --bindir: the data directory on every data node.")
+  private Path data;
+
+  @Option(
+      names = "--unit",
+      paramLabel = "UNIT",
+      description = "With --bindir: each unit that starts the server so far.")
+  private List<String> units = List.of();
 
   @Option(names = "--dry-run", description = "Check and list the steps, but change nothing.")
   private boolean dryRun;
@@ -49,6 +72,28 @@ final class ReplicaInitCommand extends ClusterCommand {
                         + " is not a database; give postgresql::VERSION/NAME, such as"
                         + " postgresql::15/main"));
     Optional<String> consent = copy ? Optional.empty() : Optional.of(typedCommand() + " --copy");
-    new ReplicaInit(coordinator, name, Optional.ofNullable(group), dryRun).run(consent);
+    new ReplicaInit(coordinator, name, Optional.ofNullable(group), dryRun)
+        .run(consent, namedLayout());
+  }
+
+  private Optional<NamedLayout> namedLayout() {
+    if (programs == null && data == null && units.isEmpty()) {
+      return Optional.empty();
+    }
+    if (programs == null || data == null) {
+      throw usageError("give both --bindir and --data, or none of them and no --unit");
+    }
+    NamedLayout layout =
+        new NamedLayout(
+            programs.normalize().toString(),
+            data.normalize().toString(),
+            units.stream().map(SystemdUnits::withUnitSuffix).distinct().toList());
+    Optional<String> invalid = layout.findInvalid();
+    if (invalid.isPresent()) {
+      throw usageError(
+          ConfigText.quoted(invalid.get())
+              + " is invalid; give absolute paths and services, without special characters");
+    }
+    return Optional.of(layout);
   }
 }

@@ -12,9 +12,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Chooses the primary's files that a new replica gets, because Debian keeps them outside the data
- * that is copied. A file that the operator has edited on the replica is kept, except for access
- * rules that the primary has too.
+ * Chooses the primary's files that a new replica gets, because they are outside the data that is
+ * copied. A file that the operator has edited on the replica is kept, except for access rules that
+ * the primary has too.
  */
 record ReplicaSettings(Server primary, Server replica) {
   static final String LIMITED_ADDRESSES =
@@ -36,6 +36,14 @@ record ReplicaSettings(Server primary, Server replica) {
       Pattern.compile(
           "local (all|replication) (all|postgres) peer"
               + "|host (all|replication) all (127\\.0\\.0\\.1/32|::1/128) (scram-sha-256|md5)");
+
+  /** What initdb and the setup of the RPM packages write besides that. */
+  private static final Pattern OTHER_LAYOUTS =
+      Pattern.compile(
+          "log_destination = 'stderr'|logging_collector = on|log_directory = 'log'"
+              + "|log_filename = 'postgresql-%a\\.log'|log_truncate_on_rotation = on"
+              + "|log_rotation_age = 1d|log_rotation_size = 0|password_encryption = scram-sha-256"
+              + "|(local \\w+ all|host \\w+ all (127\\.0\\.0\\.1/32|::1/128)) (trust|ident)");
 
   /** The files that replace those of the replica. */
   Map<String, NodeFile> copies() {
@@ -61,10 +69,15 @@ record ReplicaSettings(Server primary, Server replica) {
   private boolean isReplaceable(String name) {
     List<String> lines = SettingsCopy.activeLines(SettingsCopy.fileOf(copy().target(), name));
     List<String> theirs = SettingsCopy.activeLines(SettingsCopy.fileOf(copy().source(), name));
+    // Debian's postgresql.conf always has this setting.
+    boolean named =
+        !SettingsCopy.fileOf(copy().target(), MAIN).text().matches("(?sm).*^hba_file.*");
+    Stream<String> rest =
+        lines.stream().filter(it -> !named || !OTHER_LAYOUTS.matcher(it).matches());
     return switch (name) {
-      case MAIN -> lines.stream().allMatch(PACKAGED_SETTING.asMatchPredicate());
+      case MAIN -> rest.allMatch(PACKAGED_SETTING.asMatchPredicate());
       case SharedFiles.RULES ->
-          lines.stream().allMatch(PACKAGED_RULE.asMatchPredicate().or(theirs::contains));
+          rest.allMatch(PACKAGED_RULE.asMatchPredicate().or(theirs::contains));
       default -> lines.isEmpty();
     };
   }

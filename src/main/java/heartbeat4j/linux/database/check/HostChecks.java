@@ -14,6 +14,7 @@ import heartbeat4j.linux.database.server.ServerPackage;
 import heartbeat4j.linux.database.settings.ListenAddresses;
 import heartbeat4j.linux.database.settings.ManagedSettings;
 import heartbeat4j.linux.database.settings.RecoveryCommands;
+import heartbeat4j.linux.database.settings.SharedFiles;
 import heartbeat4j.protocol.model.NextStep;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.replication.model.DatabaseState.Data;
@@ -43,8 +44,15 @@ public record HostChecks(PostgresqlCluster cluster, NodeName self) {
           .map(Path::of)
           .toList();
 
+  private static final Path RPM_DATABASE = Path.of("/var/lib/rpm/rpmdb.sqlite");
+
   /** The condition of a node whose PostgreSQL or cluster is missing. */
-  public static UnmetCondition describeAbsence(PostgresqlInstance instance, NodeName self) {
+  public static UnmetCondition describeAbsence(PostgresqlInstance instance, NodeName self)
+      throws IOException {
+    if (!instance.resolve().isForDebian()) {
+      String first = "install PostgreSQL on %s as on the other data nodes, and ".formatted(self);
+      return new UnmetCondition(Kind.NOT_INSTALLED, "", adviseInit(instance).precededBy(first));
+    }
     String command =
         instance.isInstalled()
             ? "pg_createcluster %d %s".formatted(instance.version(), instance.name())
@@ -185,10 +193,10 @@ public record HostChecks(PostgresqlCluster cluster, NodeName self) {
     files.add(instance.programDirectory().resolveSibling("lib"));
     files.add(instance.passwordFile());
     Stream.of("pg_tblspc", "pg_replslot").map(cluster.dataDirectory()::resolve).forEach(files::add);
-    Stream.of("hba_file", "ident_file")
-        .flatMap(it -> cluster.config().value(it).stream())
-        .map(Path::of)
+    Stream.of(SharedFiles.RULES, SharedFiles.USER_MAPS)
+        .map(new SharedFiles(cluster)::pathOf)
         .forEach(files::add);
+    instance.layout().ifPresent(_ -> files.add(RPM_DATABASE));
     for (Path file : files) {
       stamps.add(PathStamp.of(file));
     }

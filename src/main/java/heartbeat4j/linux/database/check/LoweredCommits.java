@@ -46,7 +46,7 @@ final class LoweredCommits {
 
   private LoweredCommits() {}
 
-  static Optional<UnmetCondition> describe(List<List<String>> rows, NodeName self, int port) {
+  static Optional<UnmetCondition> describe(List<List<String>> rows, NodeName self, String psql) {
     if (rows.isEmpty()) {
       return Optional.empty();
     }
@@ -59,9 +59,7 @@ final class LoweredCommits {
       }
     }
     // The reload also makes the checks run again.
-    String command =
-        "runuser -u postgres -- psql -p %d%s -c 'SELECT pg_reload_conf()'"
-            .formatted(port, statements);
+    String command = psql + statements + " -c 'SELECT pg_reload_conf()'";
     return Optional.of(
         new UnmetCondition(
             UnmetCondition.Kind.COMMITS_DO_NOT_WAIT,

@@ -95,7 +95,7 @@ public final class ReadinessChecks {
     }
 
     List<UnmetCondition> unmet = new ArrayList<>(host.findUnmet(postmaster, state.data()));
-    replay.evaluate(state, session, members.self()).ifPresent(unmet::add);
+    replay.evaluate(cluster, state, session, members.self()).ifPresent(unmet::add);
     if (postmaster.isPresent() && state.primary().isPresent()) {
       subscriptions
           .evaluate(cluster, postmaster.get(), state.primary().get(), session)

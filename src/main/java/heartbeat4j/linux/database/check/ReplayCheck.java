@@ -1,5 +1,6 @@
 package heartbeat4j.linux.database.check;
 
+import heartbeat4j.linux.database.cluster.PostgresqlCluster;
 import heartbeat4j.linux.database.server.ServerMonitor;
 import heartbeat4j.protocol.model.NextStep;
 import heartbeat4j.protocol.model.NodeName;
@@ -45,7 +46,8 @@ final class ReplayCheck {
   /** Set once a target is overdue; cleared when the replay reaches one in time. */
   private boolean behind;
 
-  Optional<UnmetCondition> evaluate(DatabaseState state, ServerMonitor session, NodeName self)
+  Optional<UnmetCondition> evaluate(
+      PostgresqlCluster cluster, DatabaseState state, ServerMonitor session, NodeName self)
       throws IOException {
     // Only a recovery that has replayed all its log has a position while the server is busy.
     if (state.activity() == Activity.BUSY && !state.logEnd().equals(LogPosition.NONE)) {
@@ -66,7 +68,8 @@ final class ReplayCheck {
           ? session
               .queryRow(QUERY)
               .filter(row -> row.get(1).equals(WAITS_FOR_DELAY))
-              .map(row -> describe(UnmetCondition.Kind.REPLAY_STALLED, row, self))
+              .map(row ->
+                  describe(UnmetCondition.Kind.REPLAY_STALLED, row, cluster.psqlCommand(), self))
           : Optional.empty();
     }
     if (position != replayed) {
@@ -92,6 +95,7 @@ final class ReplayCheck {
         describe(
             stalled ? UnmetCondition.Kind.REPLAY_STALLED : UnmetCondition.Kind.REPLAY_BEHIND,
             row,
+            cluster.psqlCommand(),
             self));
   }
 
@@ -102,11 +106,9 @@ final class ReplayCheck {
   }
 
   private static UnmetCondition describe(
-      UnmetCondition.Kind kind, List<String> row, NodeName self) {
+      UnmetCondition.Kind kind, List<String> row, String psql, NodeName self) {
     String event = row.get(1);
-    NextStep sql =
-        HostChecks.runOn(
-            self, "runuser -u postgres -- psql -p %s -c 'SELECT %%s'".formatted(row.get(3)));
+    NextStep sql = HostChecks.runOn(self, "%s -p %s -c 'SELECT %%s'".formatted(psql, row.get(3)));
     if (event.equals("RecoveryPause")) {
       return new UnmetCondition(kind, "it has been paused", sql.withName("pg_wal_replay_resume()"));
     }

@@ -204,8 +204,7 @@ public record SessionCheck(
                   + " remove your hostssl and hostnossl rules"));
     }
     select(rows, UnreplicatedObjects.ROW)
-        .forEach(
-            it -> unmet.add(UnreplicatedObjects.describe(it, members.self(), postmaster.port())));
+        .forEach(it -> unmet.add(UnreplicatedObjects.describe(it, members.self(), psql())));
     for (List<String> row : select(rows, "pending")) {
       unmet.add(
           new UnmetCondition(
@@ -213,7 +212,7 @@ public record SessionCheck(
               row.get(1),
               HostChecks.adviseRestart(cluster.instance())));
     }
-    LoweredCommits.describe(select(rows, LoweredCommits.ROW), members.self(), postmaster.port())
+    LoweredCommits.describe(select(rows, LoweredCommits.ROW), members.self(), psql())
         .ifPresent(unmet::add);
     return unmet;
   }
@@ -247,6 +246,10 @@ public record SessionCheck(
                 UnmetCondition.Kind.RESTART_WOULD_FAIL,
                 ProgramErrors.describeSettingError(start),
                 remedy));
+  }
+
+  private String psql() {
+    return cluster.psqlCommand() + " -p " + postmaster.port();
   }
 
   private NextStep runHere(String first, String action) {

@@ -43,10 +43,10 @@ final class UnreplicatedObjects {
     return QUERY.formatted(Math.clamp(free / 4, 1, 1 << 30));
   }
 
-  static UnmetCondition describe(List<String> row, NodeName self, int port) {
+  static UnmetCondition describe(List<String> row, NodeName self, String session) {
     Kind kind = Kind.valueOf(row.get(1));
     String name = row.get(3);
-    NextStep psql = HostChecks.runOn(self, "runuser -u postgres -- psql -p " + port + " -c %s");
+    NextStep psql = HostChecks.runOn(self, session + " -c %s");
     NextStep remedy =
         switch (kind) {
           case TABLESPACE ->

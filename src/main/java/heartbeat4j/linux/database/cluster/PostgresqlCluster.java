@@ -5,6 +5,7 @@ import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import heartbeat4j.linux.DurableFile;
 import heartbeat4j.linux.FileUser;
 import heartbeat4j.linux.HelperProcess;
+import heartbeat4j.protocol.model.ShellWords;
 import heartbeat4j.protocol.replication.model.DatabaseState.Data;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -62,13 +63,23 @@ public record PostgresqlCluster(
       exec { $ARGV[0] } @ARGV or die "$ARGV[0]: $!\\n";
       """;
 
-  private static final Map<PostgresqlInstance, Object> WRITE_LOCKS = new ConcurrentHashMap<>();
+  /** The same for a named layout, whose file "environment" is a shell script. */
+  private static final String NAMED_ENVIRONMENT =
+      """
+      unset LC_ALL; PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:$PATH
+      [ ! -e environment ] || . ./environment
+      PGDATA=$1 LANG=${LC_ALL:-${LANG:-${2:-C}}} LC_MESSAGES=C PATH=$PATH:/usr/bin:/bin
+      unset LC_ALL; shift 2; exec "$@"
+      """;
+
+  private static final Map<Path, Object> WRITE_LOCKS = new ConcurrentHashMap<>();
 
   private static final int NOBODY = 65534;
   private static final Duration SHOW_TIMEOUT = Duration.ofSeconds(20);
 
   /** Empty if PostgreSQL is not installed, or the cluster has no configuration. */
-  public static Optional<PostgresqlCluster> load(PostgresqlInstance instance) throws IOException {
+  public static Optional<PostgresqlCluster> load(PostgresqlInstance unresolved) throws IOException {
+    PostgresqlInstance instance = unresolved.resolve();
     if (!instance.isInstalled() || !PathStamp.exists(instance.configFile())) {
       return Optional.empty();
     }
@@ -108,7 +119,7 @@ public record PostgresqlCluster(
   }
 
   /** The owner of the first path that exists and is not root's. */
-  private static Optional<FileUser> findOwner(Path... paths) throws IOException {
+  public static Optional<FileUser> findOwner(Path... paths) throws IOException {
     for (Path path : paths) {
       if (PathStamp.exists(path)) {
         Map<String, Object> ids = Files.readAttributes(path, "unix:uid,gid");
@@ -132,10 +143,19 @@ public record PostgresqlCluster(
   }
 
   public static PostgresqlCluster require(PostgresqlInstance instance) throws IOException {
-    return load(instance).orElseThrow(() -> new IOException(describeAbsence(instance)));
+    Optional<PostgresqlCluster> cluster = load(instance);
+    if (cluster.isEmpty()) {
+      throw new IOException(describeAbsence(instance));
+    }
+    return cluster.get();
   }
 
-  public static String describeAbsence(PostgresqlInstance instance) {
+  public static String describeAbsence(PostgresqlInstance unresolved) throws IOException {
+    PostgresqlInstance instance = unresolved.resolve();
+    if (!instance.isForDebian()) {
+      return "cluster %1$s is not installed; run ha replica init postgresql::%1$s"
+          .formatted(instance);
+    }
     return instance.isInstalled()
         ? "cluster %s does not exist; run pg_createcluster %d %s"
             .formatted(instance, instance.version(), instance.name())
@@ -267,12 +287,44 @@ public record PostgresqlCluster(
     return name.equals("postgres") ? asServer(command) : asOwner(command);
   }
 
+  /** The command with which an operator opens a session as the superuser, without its port. */
+  public String psqlCommand() {
+    if (instance.layout().isEmpty()) {
+      return "runuser -u postgres -- psql";
+    }
+    String host =
+        config
+            .value("unix_socket_directories")
+            .map(it -> " -h " + ShellWords.quoteArgument(it.split(",", 2)[0].strip()))
+            .orElse("");
+    return instance.asOwner(instance.programDirectory() + "/psql -d postgres" + host);
+  }
+
+  /** The value for -D. Without hba_file and ident_file, the server takes those files from there. */
+  public Path startDirectory() {
+    return instance.layout().isPresent() ? instance.configDirectory() : dataDirectory;
+  }
+
+  /** Where an operator finds the server's latest messages. */
+  public Path logPlace() {
+    boolean collects =
+        config.find("logging_collector").isPresent() && !config.isOff("logging_collector");
+    return collects && instance.layout().isPresent()
+        ? dataDirectory.resolve(config.value("log_directory").orElse("log"))
+        : instance.logFile();
+  }
+
   /** For everything that runs the server's program or a command of the operator's. */
   public HelperProcess asServer(List<String> command) {
     List<String> words = new ArrayList<>();
-    words.add("PG_CLUSTER_CONF_ROOT=" + instance.configRoot());
-    words.addAll(List.of("perl", "-MPgCommon", "-e", SERVER_ENVIRONMENT, "--"));
-    words.addAll(List.of("" + instance.version(), instance.name(), dataDirectory.toString()));
+    if (instance.layout().isPresent()) {
+      words.addAll(List.of("sh", "-ac", NAMED_ENVIRONMENT, "sh"));
+    } else {
+      words.add("PG_CLUSTER_CONF_ROOT=" + instance.configRoot());
+      words.addAll(List.of("perl", "-MPgCommon", "-e", SERVER_ENVIRONMENT, "--"));
+      words.addAll(List.of("" + instance.version(), instance.name()));
+    }
+    words.add(dataDirectory.toString());
     words.add(config.value("lc_messages").orElse(""));
     words.addAll(command);
     return asOwner(words);
@@ -299,7 +351,9 @@ public record PostgresqlCluster(
     words.addAll(
         List.of(
             "setpriv", "--reuid=" + owner.userId(), "--regid=" + owner.groupId(), "--init-groups"));
-    words.addAll(List.of("env", "-i", "-C", instance.configDirectory().toString()));
+    // A named layout is checked before it has that directory.
+    boolean early = instance.layout().isPresent() && Files.notExists(instance.configDirectory());
+    words.addAll(List.of("env", "-i", "-C", early ? "/" : instance.configDirectory().toString()));
     words.addAll(List.of("LC_ALL=C", "PATH=/usr/bin:/bin"));
     words.addAll(command);
     return HelperProcess.of(words).withIdleLimit(IDLE_MAX);
@@ -323,7 +377,7 @@ public record PostgresqlCluster(
 
   /** Each cluster has its own, because a thread may hold it for as long as a disk hangs. */
   public Object writeLock() {
-    return WRITE_LOCKS.computeIfAbsent(instance, _ -> new Object());
+    return WRITE_LOCKS.computeIfAbsent(instance.configDirectory(), _ -> new Object());
   }
 
   /** Replaces a file atomically and durably. Each character stands for one byte. */

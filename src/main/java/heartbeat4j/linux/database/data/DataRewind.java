@@ -192,7 +192,7 @@ public final class DataRewind {
   /** Its checkpoints must keep the log back to the last one before the fork. */
   private HelperProcess server(List<String> mode, List<String> more) {
     List<String> words = new ArrayList<>(mode);
-    words.addAll(List.of("-D", cluster.dataDirectory().toString()));
+    words.addAll(List.of("-D", cluster.startDirectory().toString()));
     words.add("--config_file=" + cluster.instance().configFile());
     words.addAll(List.of("--wal_keep_size=1000TB", "--synchronous_standby_names="));
     words.addAll(more);

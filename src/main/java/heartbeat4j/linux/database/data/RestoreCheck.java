@@ -23,11 +23,10 @@ public final class RestoreCheck {
     String remedy =
         running
             ? "let its recovery end (if it pauses at its target, call pg_wal_replay_resume())"
-            : "%sfinish its recovery with pg_ctlcluster %d %s start"
+            : "%sfinish its recovery with %s"
                 .formatted(
                     shutsDown ? "set recovery_target_action to promote, " : "",
-                    cluster.instance().version(),
-                    cluster.instance().name());
+                    cluster.instance().command("start"));
     return new UnmetCondition(UnmetCondition.Kind.RESTORE_UNFINISHED, "", remedy);
   }
 

@@ -158,7 +158,7 @@ public final class ServerControl {
     PostgresqlInstance instance = cluster.instance();
     long logStart = Files.exists(instance.logFile()) ? Files.size(instance.logFile()) : 0;
     ClusterProcesses.requireNotAbandoned();
-    Process launcher = launcher(instance).withErrorsInOutput().start();
+    Process launcher = launcher(cluster).withErrorsInOutput().start();
     try {
       launcher.getOutputStream().close();
       if (!awaitStart(cluster, launcher)) {
@@ -179,12 +179,10 @@ public final class ServerControl {
     start(cluster);
     long start = System.nanoTime();
     while (!find(cluster)
-        .orElseThrow(
-            () -> new IOException("the server has exited; see " + cluster.instance().logFile()))
+        .orElseThrow(() -> new IOException("the server has exited; see " + cluster.logPlace()))
         .ready()) {
       if (!ClusterProcesses.pause(start, RECOVERY_MAX)) {
-        throw new IOException(
-            "the server accepts no connections; see " + cluster.instance().logFile());
+        throw new IOException("the server accepts no connections; see " + cluster.logPlace());
       }
     }
   }
@@ -201,9 +199,13 @@ public final class ServerControl {
   }
 
   /** Unlike "start", "restart" also works while systemd takes the unit for active. */
-  private static HelperProcess launcher(PostgresqlInstance instance) {
+  private static HelperProcess launcher(PostgresqlCluster cluster) {
+    PostgresqlInstance instance = cluster.instance();
     if (instance.usesSystemd()) {
       return HelperProcess.of("systemctl", "restart", instance.unit());
+    }
+    if (instance.layout().isPresent()) {
+      return cluster.asServer(instance.startArguments());
     }
     return HelperProcess.of(
             "pg_ctlcluster",
@@ -250,8 +252,8 @@ public final class ServerControl {
     return ProgramErrors.firstError(
             logLines.stream().filter(it -> !it.contains("the database system is")).toList())
         .or(() -> ProgramErrors.firstError(lines))
-        .or(() -> lines.stream().findFirst())
-        .orElse("see " + log);
+        .or(() -> lines.stream().findFirst().filter(_ -> cluster.logPlace().equals(log)))
+        .orElse("see " + cluster.logPlace());
   }
 
   /** Afterwards no process uses the data, and no stale lock file can prevent a start. */
@@ -269,8 +271,9 @@ public final class ServerControl {
         cluster.files().delete(cluster.recoverySignal());
       }
     }
-    String directories =
-        cluster.config().value("unix_socket_directories").orElse("/var/run/postgresql");
+    // The default is compiled into the server; PGDG's packages have both of these.
+    String usual = "/var/run/postgresql" + (cluster.instance().layout().isPresent() ? ",/tmp" : "");
+    String directories = cluster.config().value("unix_socket_directories").orElse(usual);
     for (String directory : directories.split(",", -1)) {
       Path lock = Path.of(directory.strip(), ".s.PGSQL." + cluster.port() + ".lock");
       if (lock.isAbsolute() && isOwnLock(lock, cluster)) {

@@ -28,7 +28,9 @@ public final class ServerPackage {
    * packages does not count, nor does an installation that has broken off.
    */
   public static boolean isChanging(PostgresqlInstance instance) {
-    return isDpkgWorking()
+    return (instance.layout().isEmpty()
+            || instance.programDirectory().startsWith("/usr/lib/postgresql"))
+        && isDpkgWorking()
         && HelperProcess.of("dpkg-query", "-W", "-f=${db:Status-Status}", name(instance))
             .query(TIMEOUT)
             .filter(CHANGING::contains)

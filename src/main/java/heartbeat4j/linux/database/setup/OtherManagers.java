@@ -99,7 +99,7 @@ record OtherManagers(PostgresqlCluster cluster) {
   private boolean namesData(String text) {
     return Stream.of(
             cluster.dataDirectory(),
-            Path.of(cluster.config().value("data_directory").orElseThrow()))
+            cluster.config().value("data_directory").map(Path::of).orElse(cluster.dataDirectory()))
         .map(it -> Pattern.compile(Pattern.quote(it.toString()) + "/?(?![\\w./-])"))
         .anyMatch(it -> it.matcher(text).find());
   }

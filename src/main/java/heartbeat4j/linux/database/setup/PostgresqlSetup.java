@@ -156,7 +156,7 @@ public final class PostgresqlSetup {
     Optional<PostgresqlCluster> cluster = PostgresqlCluster.load(instance);
     return cluster.isPresent()
         ? new SetupSurvey(cluster.get(), control).facts()
-        : SetupSurvey.withoutCluster(instance);
+        : SetupSurvey.withoutCluster(instance.resolve());
   }
 
   /** Returns the password that {@link #prepareHost} has stored, for a node that is added later. */
@@ -239,6 +239,12 @@ public final class PostgresqlSetup {
   }
 
   private void disableAutomaticStarts(PostgresqlCluster cluster) throws IOException {
+    if (cluster.instance().layout().isPresent()) {
+      if (instance.usesSystemd()) {
+        ServerUnits.systemctl("disable", cluster.instance().unit());
+      }
+      return;
+    }
     cluster.write(
         instance.configDirectory().resolve("start.conf"),
         ManagedSettings.HEADER + "manual\n",
@@ -287,7 +293,7 @@ public final class PostgresqlSetup {
         List.of(
             "setsid",
             "--wait",
-            instance.programDirectory().resolve("psql").toString(),
+            cluster.instance().programDirectory().resolve("psql").toString(),
             "-Xqw",
             "-vON_ERROR_STOP=1",
             "--dbname=" + control.localConnection(cluster),

@@ -123,7 +123,7 @@ public final class SettingsChange {
     new ManagedSettings(cluster)
         .findConflict(cluster.data() == Data.REPLICA)
         .ifPresent(errors::add);
-    String program = instance.programDirectory().resolve("postgres").toString();
+    String program = cluster.instance().programDirectory().resolve("postgres").toString();
     String data = cluster.dataDirectory().toString();
     List<String> command =
         List.of("sh", "-c", TRIAL_START, "sh", program, data, instance.configFile().toString());

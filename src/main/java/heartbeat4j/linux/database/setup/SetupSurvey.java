@@ -92,8 +92,6 @@ public final class SetupSurvey {
 
   PostgresqlSetup.Facts facts() throws IOException {
     Optional<Postmaster> postmaster = control.find(cluster);
-    List<List<String>> sessions =
-        query(cluster, "SELECT DISTINCT application_name FROM pg_stat_activity");
     boolean supported = cluster.instance().version() >= PostgresqlName.VERSION_MIN;
     String archiveMode = config.value("archive_mode").orElse("off");
     return new PostgresqlSetup.Facts(
@@ -112,9 +110,15 @@ public final class SetupSurvey {
             && !config.isOff("archive_mode")
             && !archiveMode.equalsIgnoreCase("always"),
         PathStamp.exists(cluster.instance().passwordFile()),
-        new OtherManagers(cluster).find(sessions.stream().map(List::getFirst).toList()),
+        findManagers(cluster),
         findObstacles(),
         new DiskLayout(cluster).logParent().map(Path::toString).orElse(""));
+  }
+
+  static List<String> findManagers(PostgresqlCluster cluster) throws IOException {
+    List<List<String>> sessions =
+        query(cluster, "SELECT DISTINCT application_name FROM pg_stat_activity");
+    return new OtherManagers(cluster).find(sessions.stream().map(List::getFirst).toList());
   }
 
   boolean needsRestart() throws IOException {
@@ -137,7 +141,7 @@ public final class SetupSurvey {
   }
 
   private boolean isDebians() {
-    return cluster.instance().unit().startsWith("postgresql@");
+    return cluster.instance().layout().isEmpty();
   }
 
   /** Returns no rows unless the server accepts sessions. */
@@ -168,7 +172,9 @@ public final class SetupSurvey {
       String name = option.get(0);
       String value = option.get(1);
       if (name.equals("config_file")) {
-        if (isDebians() && !Files.isSameFile(Path.of(value), own)) {
+        // In a named layout, the file in the data directory includes the cluster's.
+        Path former = isDebians() ? own : cluster.dataDirectory().resolve("postgresql.conf");
+        if (!Files.isSameFile(Path.of(value), own) && !Files.isSameFile(Path.of(value), former)) {
           lost.add(
               "its server runs with %s; move those settings to %s, and restart it with that file"
                   .formatted(value, own));
@@ -209,7 +215,9 @@ public final class SetupSurvey {
             obstacles.add(
                 "ALTER SYSTEM has set listen_addresses to this host's addresses, which a copy"
                     + " would inherit; set it to '*'"));
-    if (cluster.instance().usesSystemd() && cluster.instance().name().contains("-")) {
+    if (isDebians()
+        && cluster.instance().usesSystemd()
+        && cluster.instance().name().contains("-")) {
       obstacles.add("Debian's systemd unit cannot start a cluster with a dash in its name");
     }
     return obstacles;

@@ -4,7 +4,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A PostgreSQL cluster in Debian's layout, in the spellings that the commands need. */
+/** A PostgreSQL cluster, in the spellings that the commands need. */
 public record PostgresqlName(int version, String cluster) {
   /** The oldest major version that can be replicated. */
   public static final int VERSION_MIN = 15;
