@@ -107,6 +107,8 @@ class ConfigTextEditsTest {
           s | curl https://chat/hooks/T0a1/x9Planted | curl https://chat/hooks/***/***
           s | x --pass planted api_key=p community=p | x --pass *** api_key=*** community=***
           s | mkdir -p /run/web # for nginx | same
+          s | pg_isready -p 6432 && sshpass -p 1234 x | pg_isready -p 6432 && sshpass -p *** x
+          ha.cf | monitor pool command="pg_isready -q -h 127.0.0.1 -p 6432" user=postgres | same
           ha.cf | notify /bin/x planted1 | notify /bin/x ***
           ha.cf | stonith_host * apc 192.0.2.1 planted | stonith_host * apc 192.0.2.1 ***
           ha.cf | deadtime 15 # for a busy host | same

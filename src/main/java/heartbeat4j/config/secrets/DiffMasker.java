@@ -19,6 +19,10 @@ public final class DiffMasker {
               + Span.SHELL_WORD
               + ")");
 
+  /** PostgreSQL's clients take no password as an argument, and their -p is the port. */
+  private static final Pattern DATABASE_PORT =
+      Pattern.compile("\\b(?:pg_isready|psql)(?: +[\\w./-]++){0,20}? +-p *(\\d{1,5})(?![^\\s\"'])");
+
   private static final Pattern URL = Pattern.compile("https?://[^\\s\"']+");
   private static final Pattern COMMENT = Pattern.compile("#[#\\s]*+(.+)");
 
@@ -32,7 +36,9 @@ public final class DiffMasker {
     Span line = Span.of(text);
     SecretPatterns.CONFIGURATION.findSecrets(line).forEach(scanner::hide);
     line.findAll(URL).forEach(scanner::scanRequest);
+    List<Span> ports = line.findAll(DATABASE_PORT);
     line.findAll(LOGIN_OPTION).stream()
+        .filter(it -> ports.stream().noneMatch(port -> port.start() == it.start()))
         .filter(it -> !words.isHostOrPath(it.unquoted().text()))
         .forEach(scanner::hide);
     if (format == ConfigFormat.HA_CF) {
@@ -42,6 +48,7 @@ public final class DiffMasker {
           .findAll(COMMENT)
           .forEach(it -> ConfigFormat.HA_CF.scan(it, scanner, true));
     }
+    ports.forEach(port -> masked.clear(port.start(), port.end()));
     return Masker.replace(text, masked, Map.of());
   }
 }
