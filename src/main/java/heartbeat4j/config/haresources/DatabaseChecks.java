@@ -126,9 +126,7 @@ final class DatabaseChecks {
               + " cluster; in other layouts than Debian's, run ha replica init",
           database.instance());
     }
-    bootServices
-        .bootStartWarning("heartbeat-" + unitOf(database).replace('@', '-'))
-        .ifPresent(it -> place.warn("%s", it));
+    bootServices.bootStartWarning(namedUnitOf(database)).ifPresent(it -> place.warn("%s", it));
     if (automatic) {
       place.warn(
           "%s is also started at boot; on every node, write \"manual\" in %s",
@@ -142,12 +140,17 @@ final class DatabaseChecks {
     return DatabaseResource.POSTGRESQL + "@" + database.instance().replace('/', '-');
   }
 
+  /** The unit in other layouts than Debian's. */
+  private static String namedUnitOf(DatabaseResource database) {
+    return "heartbeat-" + unitOf(database).replace('@', '-');
+  }
+
   /** Stopping the service "postgresql" stops all clusters of the host, including the replicas. */
   void checkOtherServices() {
     for (DatabaseResource database : databases.keySet()) {
       services.forEach((script, place) -> {
-        String service = script.replaceFirst("\\.service$", "");
-        if (service.equals(DatabaseResource.POSTGRESQL) || service.equals(unitOf(database))) {
+        if (List.of(DatabaseResource.POSTGRESQL, unitOf(database), namedUnitOf(database))
+            .contains(script.replaceFirst("\\.service$", ""))) {
           place.error(
               "%s would start and stop the server of %s; remove it from haresources",
               ConfigText.quoted(script), database.name());
