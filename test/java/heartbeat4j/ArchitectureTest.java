@@ -74,6 +74,7 @@ class ArchitectureTest {
       linux.database.server           protocol.* linux linux.process linux.database.*
       linux.database.data             protocol.* linux linux.process linux.database.*
       linux.database.check            protocol.* linux linux.database.*
+      linux.database.slots            protocol.* linux linux.database.*
       linux.database.setup            protocol.* linux linux.database.*
       linux.database                  protocol.* linux linux.database.*
       linux.netlink                   protocol.* linux

@@ -17,6 +17,8 @@ import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.status.StatusDocument;
 import heartbeat4j.protocol.replication.model.ReplicationRequest;
 import heartbeat4j.protocol.replication.model.ReplicationRequest.Result;
+import heartbeat4j.protocol.replication.model.ServerCondition;
+import heartbeat4j.protocol.replication.model.SlotStatus;
 import heartbeat4j.protocol.replication.model.UnmetCondition;
 import heartbeat4j.protocol.replication.status.DatabaseFixture;
 import java.util.ArrayList;
@@ -148,6 +150,35 @@ class ReplicaRequestsTest {
 
     assertEquals(List.of(1, 0, 1, 1, 0, 0, 1, 0), countMoved(onAlice, all));
     assertEquals(List.of(1, 0, 0, 1, 0, 0, 0, 1), countMoved(onBob, all));
+  }
+
+  @Test
+  void moveThatWouldLoseASlotIsRefusedUnlessItIsForcedOrThePrimaryHasFailed() {
+    DatabaseFixture cluster =
+        new DatabaseFixture()
+            .slots(DatabaseFixture.BOB, new SlotStatus(List.of(), 0, List.of("feed")));
+    String refusal =
+        "a move of "
+            + NAME
+            + " to bob would lose replication slots (feed); see ha replica, or give them up with ";
+
+    assertEquals(refusal + "--force", slotRefusal(cluster, "move primary bob 0"));
+    assertEquals(refusal + "--force", slotRefusal(cluster, "set standby on 0 root alice"));
+    assertEquals(refusal + "ha move --force", slotRefusal(cluster, "takeover all"));
+    assertEquals("", slotRefusal(cluster, "force-move primary bob 0"));
+    assertEquals("", slotRefusal(cluster, "force-set standby on 0 root alice"));
+    assertEquals("", slotRefusal(cluster, "set standby on 0 root bob"));
+    assertEquals("", slotRefusal(new DatabaseFixture(), "move primary bob 0"));
+    cluster.report(DatabaseFixture.ALICE, ServerCondition.UNRESPONSIVE, "");
+    assertEquals("", slotRefusal(cluster, "move primary bob 0"));
+  }
+
+  private static String slotRefusal(DatabaseFixture cluster, String line) {
+    ControlRequest request = ((ControlRequest.Parsed.Valid) ControlRequest.parse(line)).request();
+    assertEquals(line, request.toLine());
+    return ReplicaRequests.findSlotRefusal(
+            cluster.document(), List.of(cluster.view()), (ControlRequest.MayMove) request)
+        .orElse("");
   }
 
   private static List<Integer> countMoved(StatusDocument status, List<ControlRequest.MayMove> all) {

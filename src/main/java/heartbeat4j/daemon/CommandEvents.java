@@ -27,7 +27,7 @@ final class CommandEvents {
       case ControlRequest.Standby _, ControlRequest.Takeover _ ->
           commandEvent("hb_" + request.toLine());
       case ControlRequest.Move it ->
-          commandEvent("ha move")
+          commandEvent(it.forced() ? "ha move --force" : "ha move")
               .withGroup(resolveGroupName(groups, it.group()))
               .withPeer(NodeName.of(it.node()).text())
               .withDetail((it.reason() + expirySuffix(it.seconds())).strip());

@@ -272,7 +272,13 @@ final class ControlDispatcher implements ControlHandler {
         .eventLoop()
         .postWithoutBlocking(engine -> {
           if (pending.tryContinue()) {
-            change.accept(engine);
+            ReplicaRequests.findSlotRefusal(
+                    components.buildStatus(engine),
+                    components.replication().views(),
+                    (ControlRequest.MayMove) pending.request())
+                .ifPresentOrElse(
+                    it -> pending.reply(new ControlAnswer.Refused(it)),
+                    () -> change.accept(engine));
           }
         });
   }

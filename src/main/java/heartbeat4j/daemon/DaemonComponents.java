@@ -138,7 +138,10 @@ final class DaemonComponents implements LinkListener {
         new HealthManager(context, interfaces, runDirectory, context.options().paths().state());
     director =
         new DirectorManager(context, markers, runDirectory, context.options().paths().state());
-    replication = new ReplicationManager(new RealReplicationHost(context), context.configuration());
+    replication =
+        new ReplicationManager(
+            new RealReplicationHost(context, it -> historyService().history().record(it)),
+            context.configuration());
     silentPeers = new SilentPeerDiagnosis(context);
     storedPeerAddresses =
         UnresolvedLinks.readStoredPeerAddresses(context, context.options().paths().state());

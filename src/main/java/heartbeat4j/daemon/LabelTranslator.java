@@ -12,7 +12,8 @@ record LabelTranslator(GroupLabels labels) {
   ControlRequest resolve(ControlRequest request) {
     return switch (request) {
       case ControlRequest.Move it ->
-          new ControlRequest.Move(groupOf(it.group()), it.node(), it.seconds(), it.reason());
+          new ControlRequest.Move(
+              groupOf(it.group()), it.node(), it.seconds(), it.reason(), it.forced());
       case ControlRequest.Clear it -> new ControlRequest.Clear(groupOf(it.group()));
       case ControlRequest.Administer it when !targetsNode(it) ->
           new ControlRequest.Administer(

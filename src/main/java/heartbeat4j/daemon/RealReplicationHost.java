@@ -2,6 +2,8 @@ package heartbeat4j.daemon;
 
 import heartbeat4j.config.model.DatabaseResource;
 import heartbeat4j.daemon.engine.Engine;
+import heartbeat4j.daemon.history.EventKind;
+import heartbeat4j.daemon.history.HistoryEvent;
 import heartbeat4j.daemon.link.LinkDevices;
 import heartbeat4j.daemon.replication.CoreState;
 import heartbeat4j.daemon.replication.ReplicationHost;
@@ -9,6 +11,7 @@ import heartbeat4j.daemon.replication.ReplicationManager;
 import heartbeat4j.daemon.runtime.DaemonContext;
 import heartbeat4j.linux.database.DatabaseDriver;
 import heartbeat4j.linux.database.setup.PostgresqlSetup;
+import heartbeat4j.linux.database.slots.SlotEvent;
 import heartbeat4j.linux.link.Device;
 import heartbeat4j.linux.log.Log;
 import heartbeat4j.protocol.model.Generation;
@@ -27,14 +30,17 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** Connects the replication to the event loop, the engine and this host. */
 final class RealReplicationHost implements ReplicationHost {
   private final DaemonContext context;
+  private final Consumer<HistoryEvent> history;
 
-  RealReplicationHost(DaemonContext context) {
+  RealReplicationHost(DaemonContext context, Consumer<HistoryEvent> history) {
     this.context = context;
+    this.history = history;
   }
 
   static CoreState coreStateOf(Engine engine, boolean managesResources) {
@@ -116,6 +122,18 @@ final class RealReplicationHost implements ReplicationHost {
   @Override
   public void log(Notice notice) {
     Log.write(notice);
+  }
+
+  @Override
+  public void record(String database, SlotEvent event) {
+    EventKind kind =
+        switch (event.kind()) {
+          case LOST -> EventKind.SLOTS_LOST;
+          case READER_AHEAD -> EventKind.READERS_AHEAD;
+        };
+    HistoryEvent entry = HistoryEvent.of(kind).withResource(database).withSubject(event.names());
+    history.accept(entry);
+    log(new Notice(Notice.Level.WARN, entry.describe(), ""));
   }
 
   @Override

@@ -10,6 +10,7 @@ import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.status.DatabaseStatus;
 import heartbeat4j.protocol.model.status.StatusDocument;
 import heartbeat4j.protocol.replication.model.ReplicationRequest;
+import heartbeat4j.protocol.replication.model.ReplicationView;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -163,6 +164,39 @@ final class ReplicaRequests {
                 }
               });
     }
+  }
+
+  /**
+   * Refuses a request that would move one of these databases to a replica that lacks a slot. The
+   * replicas have just repeated their checks. Once the primary has failed, nothing is refused.
+   */
+  static Optional<String> findSlotRefusal(
+      StatusDocument status, List<ReplicationView> views, ControlRequest.MayMove request) {
+    List<String> moved = request.forced() ? List.of() : findMovedDatabases(status, request);
+    for (ReplicationView view : views) {
+      String name = view.settings().database();
+      Optional<NodeName> target =
+          view.record()
+              .filter(_ -> moved.contains(name))
+              .filter(it -> view.reports().containsKey(it.primary()))
+              .filter(it -> view.reports().get(it.primary()).condition().isPrimary())
+              .flatMap(it -> findTarget(request, view.settings().self()).or(it::replica));
+      List<String> missing =
+          target.map(it -> view.readinessOf(it).slots().missing()).orElse(List.of());
+      if (!missing.isEmpty()) {
+        boolean hasOption =
+            request instanceof ControlRequest.Move || request instanceof ControlRequest.Administer;
+        return Optional.of(
+            ControlCharacters.toSpaces(
+                "a move of %s to %s would lose replication slots (%s); see ha replica, or %s"
+                    .formatted(
+                        name,
+                        target.get(),
+                        String.join(", ", missing),
+                        "give them up with " + (hasOption ? "--force" : "ha move --force"))));
+      }
+    }
+    return Optional.empty();
   }
 
   /**

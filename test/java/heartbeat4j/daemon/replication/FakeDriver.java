@@ -2,6 +2,7 @@ package heartbeat4j.daemon.replication;
 
 import heartbeat4j.linux.database.DatabaseDriver;
 import heartbeat4j.linux.database.cluster.ReplicationMembers;
+import heartbeat4j.linux.database.slots.SlotEvent;
 import heartbeat4j.protocol.replication.model.DatabaseState;
 import heartbeat4j.protocol.replication.model.DriverOperation;
 import heartbeat4j.protocol.replication.model.LogPosition;
@@ -55,6 +56,11 @@ final class FakeDriver implements DatabaseDriver {
   @Override
   public void recheck(Runnable whenDone) {
     whenDone.run();
+  }
+
+  @Override
+  public List<SlotEvent> takeSlotEvents() {
+    return List.of();
   }
 
   @Override

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.config.model.DatabaseResource;
 import heartbeat4j.linux.database.DatabaseDriver;
+import heartbeat4j.linux.database.slots.SlotEvent;
 import heartbeat4j.protocol.model.Generation;
 import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeName;
@@ -91,6 +92,11 @@ final class FakeReplicationHost implements ReplicationHost, CoreState {
   @Override
   public void reportCheck(Event.CheckFinished result) {
     checkResults.add(result.good());
+  }
+
+  @Override
+  public void record(String database, SlotEvent event) {
+    log.add(event.toString());
   }
 
   @Override

@@ -46,7 +46,7 @@ final class PostgresqlNode implements AutoCloseable {
   static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   static final String HOST = "127.0.82.1";
-  private static final int VERSION = Integer.getInteger("postgresql.version", newestVersion());
+  static final int VERSION = Integer.getInteger("postgresql.version", newestVersion());
   private static final Path PROGRAMS =
       Path.of(System.getProperty("postgresql.bin", "/usr/lib/postgresql/" + VERSION + "/bin"));
 

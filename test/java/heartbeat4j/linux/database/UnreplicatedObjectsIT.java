@@ -33,28 +33,21 @@ class UnreplicatedObjectsIT extends ServerPair {
   }
 
   @Test
-  void slotsOfAPrimaryAreANoteAndGetACommandOnceItIsAReplica() throws IOException {
+  void onlyLogicalSlotsOfAPrimaryAreANote() throws IOException {
     alice.configure("wal_level = logical\n");
     alice.done(new Stop());
     alice.done(new Start());
     alice.await(it -> it.primary().isPresent());
-    bob.configure("wal_level = logical\n");
-    bob.copyAndFollow(alice);
     alice.sql("SELECT pg_create_physical_replication_slot('barman', true)");
     alice.sql("SELECT pg_create_logical_replication_slot('debezium', 'pgoutput')");
     startSleepingSession(
-        alice, "SELECT pg_create_physical_replication_slot('copy', true, true), pg_sleep(600)");
+        alice,
+        "SELECT pg_create_logical_replication_slot('copy', 'pgoutput', true), pg_sleep(600)");
 
-    alice.await(it -> it.readiness().toString().contains("cause=barman, debezium,"));
-    assertFalse(
-        awaitCondition(alice, Kind.SLOT_ON_PRIMARY).kind().prevents(UnmetCondition.Impact.NOTHING));
+    UnmetCondition note = awaitCondition(alice, Kind.SLOT_ON_PRIMARY);
 
-    alice.done(new Stop());
-    bob.promote();
-    alice.follow(bob);
-    follow(alice, awaitCondition(alice, Kind.SLOT_UNREAD));
-    follow(alice, awaitCondition(alice, Kind.SLOT_UNREAD));
-    assertEquals("0", alice.sql("SELECT count(*) FROM pg_replication_slots"));
+    assertEquals("debezium", note.cause());
+    assertFalse(note.kind().isWarning());
   }
 
   @Test

@@ -201,6 +201,7 @@ class RepairCommandTest {
             Optional.empty(),
             List.of(),
             Optional.empty(),
+            List.of(),
             List.of());
     StatusDocument two = one.withDatabases(List.of(one.databases().getFirst(), other), List.of());
     String both = "; name one of postgresql::15/main, postgresql::15/main2";

@@ -8,13 +8,16 @@ import com.google.gson.JsonParser;
 import heartbeat4j.daemon.control.ControlResult;
 import heartbeat4j.daemon.control.status.StatusFixture;
 import heartbeat4j.daemon.control.status.StatusJson;
+import heartbeat4j.protocol.model.OutsideReader;
 import heartbeat4j.protocol.model.status.StatusDocument;
 import heartbeat4j.protocol.model.status.StatusProblems;
+import heartbeat4j.protocol.replication.model.SlotStatus;
 import heartbeat4j.protocol.replication.status.DatabaseFixture;
 import heartbeat4j.tools.common.ExitCode;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 class DatabaseViewTest {
@@ -47,6 +50,32 @@ class DatabaseViewTest {
     String text = output.toString();
     assertTrue(text.contains("\n\nalice keeps up to 18.0 GiB of log for bob\n"), text);
     assertTrue(text.contains("\"keptLog\":{\"bytes\":19327352832,\"nodes\":[\"bob\"]}"), text);
+  }
+
+  @Test
+  void outsideReadersAreListedButNotServedWithoutAuthentication() {
+    List<OutsideReader> readers =
+        List.of(
+            new OutsideReader("feed", "", true, false, OptionalLong.of(3 << 20)),
+            new OutsideReader("", "dave at 203.0.113.10", false, true, OptionalLong.of(0)));
+    cluster.slots(DatabaseFixture.ALICE, new SlotStatus(readers, 2, List.of()));
+
+    show(cluster.document(), false);
+    show(cluster.document(), true);
+
+    String text = output.toString();
+    String table =
+        """
+        SLOT  TYPE      BEHIND   READER
+        feed  logical   3.0 MiB  not connected
+        -     physical  0 B      dave at 203.0.113.10
+
+          note: 2 readers that are less far behind are not listed
+        """;
+    assertTrue(text.contains(table), text);
+    assertTrue(
+        text.contains("\"readers\":[{\"slot\":\"feed\",\"client\":\"\",\"logical\":true"), text);
+    assertEquals(List.of(), cluster.document().databases().getFirst().redacted("db").readers());
   }
 
   @Test

@@ -24,6 +24,11 @@ public sealed interface ControlRequest {
 
   /** A request that may move a database, and then waits for new checks of its replica. */
   sealed interface MayMove extends ControlRequest {
+    /** Whether the operator accepts that a database loses replication slots. */
+    default boolean forced() {
+      return false;
+    }
+
     Duration CHECK_TIME = Duration.ofSeconds(25);
 
     @Override
@@ -94,8 +99,10 @@ public sealed interface ControlRequest {
    *
    * @param seconds how long the group stays there; 0 means indefinitely
    * @param reason shown with the decision; may be empty
+   * @param forced it may cost a database its replication slots
    */
-  record Move(String group, String node, long seconds, String reason) implements MayMove {
+  record Move(String group, String node, long seconds, String reason, boolean forced)
+      implements MayMove {
     /** Ten years. */
     public static final long SECONDS_MAX = 10L * 365 * 86_400;
 
@@ -104,6 +111,10 @@ public sealed interface ControlRequest {
       check(NodeName.isValid(node) && isSingleArgument(node), "node name \"%s\"", node);
       check(0 <= seconds && seconds <= SECONDS_MAX, "%d seconds", seconds);
       check(reason.chars().noneMatch(c -> c < ' '), "reason \"%s\"", reason);
+    }
+
+    public Move(String group, String node, long seconds, String reason) {
+      this(group, node, seconds, reason, /* forced= */ false);
     }
   }
 
@@ -126,8 +137,10 @@ public sealed interface ControlRequest {
    * @param seconds after which the setting expires; 0 means never
    * @param user shown in the status; trusted, because only root may send this request
    * @param target a group or node; empty for the cluster, or for this node
+   * @param forced a standby may cost a database its replication slots
    */
-  record Administer(String kind, boolean on, long seconds, String user, String target)
+  record Administer(
+      String kind, boolean on, long seconds, String user, String target, boolean forced)
       implements MayMove {
     public static final int USER_MAX = 32;
 
@@ -136,6 +149,10 @@ public sealed interface ControlRequest {
       check(0 <= seconds && seconds <= Move.SECONDS_MAX, "%d seconds", seconds);
       check(isSingleArgument(user) && user.length() <= USER_MAX, "user \"%s\"", user);
       check(target.isEmpty() || isSingleArgument(target), "target \"%s\"", target);
+    }
+
+    public Administer(String kind, boolean on, long seconds, String user, String target) {
+      this(kind, on, seconds, user, target, /* forced= */ false);
     }
   }
 
@@ -300,8 +317,8 @@ public sealed interface ControlRequest {
       case "restart-check" -> requireNoArguments(noArguments, command, new RestartCheck());
       case "removal-check" -> requireNoArguments(noArguments, command, new RemovalCheck());
       case "fence" -> parseFence(tokens);
-      case "move" -> parseMove(line);
-      case "set" -> parseSettingChange(tokens);
+      case "move", "force-move" -> parseMove(line);
+      case "set", "force-set" -> parseSettingChange(tokens);
       case "balancer" -> requireNoArguments(noArguments, command, new Balancer());
       case "weigh" -> parseWeightOverride(tokens);
       case "replica" -> parseReplica(tokens);
@@ -420,7 +437,8 @@ public sealed interface ControlRequest {
                 tokens.get(2).equals("on"),
                 Long.parseLong(tokens.get(3)),
                 tokens.get(4),
-                tokens.size() == 6 ? tokens.get(5) : ""))
+                tokens.size() == 6 ? tokens.get(5) : "",
+                tokens.getFirst().equals("force-set")))
         : new Parsed.Invalid(
             "usage: set maintenance|standby|disabled on|off SECONDS USER [TARGET]");
   }
@@ -438,7 +456,8 @@ public sealed interface ControlRequest {
                 tokens.get(1),
                 tokens.get(2),
                 Long.parseLong(tokens.get(3)),
-                tokens.size() == 5 ? tokens.get(4) : ""))
+                tokens.size() == 5 ? tokens.get(4) : "",
+                tokens.getFirst().equals("force-move")))
         : new Parsed.Invalid("usage: move GROUP NODE SECONDS [REASON]");
   }
 
@@ -457,11 +476,22 @@ public sealed interface ControlRequest {
       case AcceptMembers _ -> "accept-members";
       case ConfirmFence(String node) -> "fence-confirm " + node;
       case Fence(String node, boolean dry) -> "fence " + node + (dry ? " dry-run" : " yes");
-      case Move(String group, String node, long seconds, String reason) ->
-          "move %s %s %d %s".formatted(group, node, seconds, reason).strip();
+      case Move(String group, String node, long seconds, String reason, boolean forced) ->
+          "%s %s %s %d %s"
+              .formatted(forced ? "force-move" : "move", group, node, seconds, reason)
+              .strip();
       case Clear(String group) -> "clear " + group;
-      case Administer(String kind, boolean on, long seconds, String user, String target) ->
-          "set %s %s %d %s %s".formatted(kind, on ? "on" : "off", seconds, user, target).strip();
+      case Administer(
+              String kind,
+              boolean on,
+              long seconds,
+              String user,
+              String target,
+              boolean forced) ->
+          "%s %s %s %d %s %s"
+              .formatted(
+                  forced ? "force-set" : "set", kind, on ? "on" : "off", seconds, user, target)
+              .strip();
       case Balancer _ -> "balancer";
       case Weigh(String server, int weight, long seconds) ->
           "weigh %s %d %d".formatted(server, weight, seconds);

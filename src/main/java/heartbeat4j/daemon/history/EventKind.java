@@ -43,6 +43,10 @@ public enum EventKind {
   ADDRESS_ANNOUNCED,
   /** The subject is the virtual IP, and the outcome the number of its connections. */
   CLIENTS_PROMPTED,
+  /** The resource is a database, and the subject lists its replication slots. */
+  SLOTS_LOST,
+  /** The resource is a database, and the subject lists its outside replicas and subscribers. */
+  READERS_AHEAD,
   /** Events were lost. */
   GAP;
 

@@ -168,6 +168,9 @@ public record HistoryEvent(
       case CLIENTS_PROMPTED ->
           "prompted %s of %s to reconnect"
               .formatted(outcome + (outcome.equals("1") ? " client" : " clients"), subject);
+      case SLOTS_LOST -> "the new primary of " + resource + " lacks these slots: " + subject;
+      case READERS_AHEAD ->
+          "the failover of " + resource + " discarded log that these readers have: " + subject;
       case GAP -> subject + " events were lost" + reasonSuffix();
     };
   }

@@ -202,8 +202,7 @@ final class DatabaseRunner {
         changesInProgress++;
         store.store(write.copy(), this::onChangeFinished);
       }
-      case ReplicationAction.Inspect _ ->
-          driver.inspect(database, view().otherServers(), this::step);
+      case ReplicationAction.Inspect _ -> driver.inspect(database, view(), this::step);
       case ReplicationAction.Run run -> {
         changesInProgress++;
         driver.run(run, database, this::onChangeFinished);

@@ -11,10 +11,10 @@ import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.replication.model.DriverOperation;
 import heartbeat4j.protocol.replication.model.ReplicationAction;
 import heartbeat4j.protocol.replication.model.ReplicationEvent;
+import heartbeat4j.protocol.replication.model.ReplicationView;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -51,18 +51,24 @@ final class DriverCalls {
   }
 
   void inspect(
-      ReplicatedDatabase database,
-      Map<NodeName, String> servers,
-      Consumer<ReplicationEvent> whenDone) {
+      ReplicatedDatabase database, ReplicationView view, Consumer<ReplicationEvent> whenDone) {
     inspections.execute(() -> {
-      ReplicationEvent result = inspectNow(database, servers);
+      ReplicationEvent result = inspectNow(database, view);
+      driver.takeSlotEvents().forEach(it -> host.record(database.resource().name(), it));
       host.post(() -> whenDone.accept(result));
     });
   }
 
-  private ReplicationEvent inspectNow(ReplicatedDatabase database, Map<NodeName, String> servers) {
+  private ReplicationEvent inspectNow(ReplicatedDatabase database, ReplicationView view) {
     try {
-      return new ReplicationEvent.Inspected(driver.inspect(clusterOf(database, servers)));
+      var members =
+          new ReplicationMembers(
+              self,
+              database.dataNodes(),
+              ownAddress(database),
+              view.otherServers(),
+              view.otherPrimaryHasSlots());
+      return new ReplicationEvent.Inspected(driver.inspect(members));
     } catch (IOException e) {
       return new ReplicationEvent.InspectionFailed(String.valueOf(e.getMessage()));
     } catch (RuntimeException | Error e) {
@@ -82,7 +88,8 @@ final class DriverCalls {
 
   private DriverOperation.Outcome runNow(DriverOperation operation, ReplicatedDatabase database) {
     try {
-      return driver.run(operation, clusterOf(database, Map.of()));
+      return driver.run(
+          operation, new ReplicationMembers(self, database.dataNodes(), ownAddress(database)));
     } catch (RuntimeException | Error e) {
       return new DriverOperation.Outcome.Failed(describeInternalError(e));
     }
@@ -99,10 +106,6 @@ final class DriverCalls {
 
   private static String describeInternalError(Throwable error) {
     return "the database driver has failed with " + error;
-  }
-
-  private ReplicationMembers clusterOf(ReplicatedDatabase database, Map<NodeName, String> servers) {
-    return new ReplicationMembers(self, database.dataNodes(), ownAddress(database), servers);
   }
 
   private Optional<String> ownAddress(ReplicatedDatabase database) {

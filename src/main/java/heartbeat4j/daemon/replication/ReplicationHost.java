@@ -2,6 +2,7 @@ package heartbeat4j.daemon.replication;
 
 import heartbeat4j.config.model.DatabaseResource;
 import heartbeat4j.linux.database.DatabaseDriver;
+import heartbeat4j.linux.database.slots.SlotEvent;
 import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.Notice;
 import heartbeat4j.protocol.model.message.Message;
@@ -29,6 +30,9 @@ public interface ReplicationHost {
   void reportCheck(Event.CheckFinished result);
 
   void log(Notice notice);
+
+  /** Adds the event of that database to the history and the log. */
+  void record(String database, SlotEvent event);
 
   Path stateDirectory();
 

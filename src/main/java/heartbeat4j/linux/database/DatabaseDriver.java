@@ -2,9 +2,11 @@ package heartbeat4j.linux.database;
 
 import heartbeat4j.linux.database.cluster.PostgresqlInstance;
 import heartbeat4j.linux.database.cluster.ReplicationMembers;
+import heartbeat4j.linux.database.slots.SlotEvent;
 import heartbeat4j.protocol.replication.model.DatabaseState;
 import heartbeat4j.protocol.replication.model.DriverOperation;
 import java.io.IOException;
+import java.util.List;
 
 /**
  * Inspects and operates one local database server. Its methods block, each within a time limit. One
@@ -33,6 +35,9 @@ public interface DatabaseDriver extends AutoCloseable {
    * call when they have ended. A request replaces one whose checks have not begun.
    */
   void recheck(Runnable whenDone);
+
+  /** Does not block, and returns each event once. */
+  List<SlotEvent> takeSlotEvents();
 
   /** Ends the driver's own processes and sessions; the server keeps running. */
   @Override

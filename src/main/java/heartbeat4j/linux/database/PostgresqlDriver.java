@@ -23,6 +23,8 @@ import heartbeat4j.linux.database.server.SettingsUpdater;
 import heartbeat4j.linux.database.settings.ManagedSettings;
 import heartbeat4j.linux.database.settings.RecoveryCommands;
 import heartbeat4j.linux.database.settings.ReplicaTimeline;
+import heartbeat4j.linux.database.slots.SlotEvent;
+import heartbeat4j.linux.database.slots.SlotKeeper;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.replication.model.DatabaseState;
 import heartbeat4j.protocol.replication.model.DatabaseState.Data;
@@ -37,6 +39,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeoutException;
@@ -61,6 +64,7 @@ final class PostgresqlDriver implements DatabaseDriver {
   private final LimitedCalls kills = new LimitedCalls("database kill", disk);
   private final ServerControl control = new ServerControl();
   private final ServerMonitor monitor = new ServerMonitor();
+  private final SlotKeeper slots = new SlotKeeper();
   private final ServerInspector inspector;
   private final ReservedConnection reserved = new ReservedConnection(monitor);
   private final BacklogArchiver archiver = new BacklogArchiver();
@@ -81,7 +85,7 @@ final class PostgresqlDriver implements DatabaseDriver {
 
   PostgresqlDriver(PostgresqlInstance instance) {
     this.instance = instance;
-    inspector = new ServerInspector(instance, control, monitor, disk);
+    inspector = new ServerInspector(instance, control, monitor, disk, slots);
   }
 
   @Override
@@ -137,8 +141,14 @@ final class PostgresqlDriver implements DatabaseDriver {
     // A disk that has only just begun to hang is not reported yet.
     inspector.recheck(() -> {
       disk.awaitWrites();
+      slots.runPass();
       whenDone.run();
     });
+  }
+
+  @Override
+  public List<SlotEvent> takeSlotEvents() {
+    return slots.takeEvents();
   }
 
   @Override
@@ -334,6 +344,7 @@ final class PostgresqlDriver implements DatabaseDriver {
   public void close() {
     monitor.close();
     reserved.close();
+    slots.close();
     Set<String> names = new HashSet<>(ClusterProcesses.TRANSFER_NAMES);
     names.add("psql");
     try {

@@ -15,11 +15,16 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /** Promotes a running replica as pg_ctl does, with a file and a signal. */
 record Promotion(PostgresqlCluster cluster, Postmaster postmaster) {
   /** A server that takes longer to read the request is still replaying. */
   private static final Duration RECEIPT_MAX = Duration.ofMillis(200);
+
+  /** In early releases of 17 and 18, the promotion waits for a slotsync worker's lost primary. */
+  private static final Pattern OBSTRUCTING =
+      Pattern.compile(ClusterProcesses.ACTIVE_SESSION + "|: slotsync ");
 
   /** Afterwards, storing the requirement and making the request only rename files. */
   void prepare(Requirement requirement, ServerMonitor monitor) throws IOException {
@@ -62,8 +67,7 @@ record Promotion(PostgresqlCluster cluster, Postmaster postmaster) {
 
   /** A query can hold up the replay for ever, and a promotion does not end it. */
   void endQueries() throws IOException {
-    List<ClusterProcesses.Entry> sessions =
-        ClusterProcesses.childrenOf(postmaster, ClusterProcesses.ACTIVE_SESSION);
+    List<ClusterProcesses.Entry> sessions = ClusterProcesses.childrenOf(postmaster, OBSTRUCTING);
     // Tested afterwards, so that the list has no session of the new primary.
     if (PathStamp.exists(cluster.standbySignal())) {
       for (ClusterProcesses.Entry session : sessions) {

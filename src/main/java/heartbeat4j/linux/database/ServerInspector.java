@@ -21,6 +21,7 @@ import heartbeat4j.linux.database.server.ServerSample;
 import heartbeat4j.linux.database.settings.KeepSize;
 import heartbeat4j.linux.database.settings.ManagedSettings;
 import heartbeat4j.linux.database.settings.ReplicaTimeline;
+import heartbeat4j.linux.database.slots.SlotKeeper;
 import heartbeat4j.protocol.replication.model.DataOrigin;
 import heartbeat4j.protocol.replication.model.DatabaseState;
 import heartbeat4j.protocol.replication.model.DatabaseState.Activity;
@@ -37,6 +38,7 @@ final class ServerInspector {
   private final ServerControl control;
   private final ServerMonitor monitor;
   private final DiskProbe disk;
+  private final SlotKeeper slots;
   private final ReadinessChecks checks = new ReadinessChecks();
   private final RestoreCheck restores = new RestoreCheck();
   private final RecoveryProgress progress = new RecoveryProgress();
@@ -48,11 +50,16 @@ final class ServerInspector {
   private record StoppedData(List<PathStamp> stamps, Optional<LogPosition> end) {}
 
   ServerInspector(
-      PostgresqlInstance instance, ServerControl control, ServerMonitor monitor, DiskProbe disk) {
+      PostgresqlInstance instance,
+      ServerControl control,
+      ServerMonitor monitor,
+      DiskProbe disk,
+      SlotKeeper slots) {
     this.instance = instance;
     this.control = control;
     this.monitor = monitor;
     this.disk = disk;
+    this.slots = slots;
   }
 
   synchronized DatabaseState inspect(ReplicationMembers members, boolean keepsMoreLog)
@@ -94,11 +101,17 @@ final class ServerInspector {
             ? ServerReadiness.of(
                 List.of(RestoreCheck.describeUnfinishedRestore(cluster, postmaster.isPresent())))
             : checks.evaluate(cluster, postmaster, state, monitor, members);
-    return state.withChecks(
-        readiness,
-        progress.ticks(),
-        keepsMoreLog ? new KeepSize(cluster).configured() << 20 : 0,
-        restores.findOrigin(cluster, postmaster, state));
+    DatabaseState checked =
+        state.withChecks(
+            readiness,
+            progress.ticks(),
+            keepsMoreLog ? new KeepSize(cluster).configured() << 20 : 0,
+            restores.findOrigin(cluster, postmaster, state));
+    return checked.withChecks(
+        slots.update(cluster, postmaster, checked, members, monitor.hasOutsideReaders()),
+        checked.progress(),
+        checked.keptLogBytes(),
+        checked.origin());
   }
 
   void recheck(Runnable whenDone) {

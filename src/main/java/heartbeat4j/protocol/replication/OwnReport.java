@@ -96,6 +96,7 @@ final class OwnReport {
     return one.condition() == other.condition()
         && one.eligible().equals(other.eligible())
         && one.lags().size() == other.lags().size()
+        && one.readiness().slots().missing().equals(other.readiness().slots().missing())
         && one.readiness().unmet().size() == other.readiness().unmet().size();
   }
 

@@ -29,6 +29,8 @@ import picocli.CommandLine.Spec;
       "12:the daemon did not respond within 5 s"
     })
 public final class MoveCommand implements Callable<Integer> {
+  static final String FORCE = "Move a database even if it loses replication slots.";
+
   @Parameters(
       index = "0",
       paramLabel = "GROUP",
@@ -55,6 +57,9 @@ public final class MoveCommand implements Callable<Integer> {
       description = "Reason to record in the log and in ha explain.")
   private String reason = "";
 
+  @Option(names = "--force", description = FORCE)
+  private boolean force;
+
   @Mixin private WaitOptions waiting;
 
   @Spec private CommandSpec spec;
@@ -64,7 +69,7 @@ public final class MoveCommand implements Callable<Integer> {
     return waiting
         .sendAndWaitIfRequested(
             spec,
-            List.of(OperatorRequest.move(group, node, until, reason)),
+            List.of(OperatorRequest.move(group, node, until, reason, force)),
             status ->
                 WaitGoals.allRunningOn(
                     WaitGoals.groupsNamed(status, group), node::equalsIgnoreCase),

@@ -68,10 +68,14 @@ public final class SettingCommands {
       return waiting.sendAndWaitIfRequested(
           spec,
           targets.stream()
-              .map(it -> OperatorRequest.changeSetting(kind, it, on, time, user))
+              .map(it -> OperatorRequest.changeSetting(kind, it, on, time, user, isForced()))
               .toList(),
           goal,
           this::awaitConfirmation);
+    }
+
+    boolean isForced() {
+      return false;
     }
 
     int withStatus(Function<StatusDocument, ExitCode> action) {
@@ -189,6 +193,14 @@ public final class SettingCommands {
     private String node = "";
 
     @Mixin private ExpiryOption expiry;
+
+    @Option(names = "--force", description = MoveCommand.FORCE)
+    private boolean force;
+
+    @Override
+    boolean isForced() {
+      return force;
+    }
 
     @Override
     public Integer call() {

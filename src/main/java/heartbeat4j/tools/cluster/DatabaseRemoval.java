@@ -17,6 +17,7 @@ final class DatabaseRemoval {
         rm -f /etc/postgresql/%4$s/conf.d/zz-heartbeat-synchronous.conf
         rm -f /etc/postgresql/%4$s/conf.d/zz-heartbeat-log.conf
         %6$s
+      If it has replication slots named heartbeat_node_*, drop them, or they keep all log.
       To replicate it again afterwards, run there: %5$s\
       """;
 

@@ -22,7 +22,8 @@ public sealed interface OperatorRequest {
    *
    * @param until how long the group stays there; empty means indefinitely
    */
-  static OperatorRequest move(String group, String node, String until, String reason) {
+  static OperatorRequest move(
+      String group, String node, String until, String reason, boolean forced) {
     OptionalLong seconds = until.isEmpty() ? OptionalLong.of(0) : parseSeconds(until);
     if (seconds.isEmpty()) {
       return invalidDuration(until);
@@ -35,7 +36,7 @@ public sealed interface OperatorRequest {
     }
     String sanitizedReason = reason.replaceAll("\\p{Cntrl}", " ").strip();
     return validWithoutOutput(
-        new ControlRequest.Move(group, node, seconds.getAsLong(), sanitizedReason));
+        new ControlRequest.Move(group, node, seconds.getAsLong(), sanitizedReason, forced));
   }
 
   /** Parses a duration; empty unless it is above zero and at most ten years. */
@@ -56,7 +57,7 @@ public sealed interface OperatorRequest {
    * @param time after which the setting expires; may be empty
    */
   static OperatorRequest changeSetting(
-      String kind, String target, boolean on, String time, String user) {
+      String kind, String target, boolean on, String time, String user, boolean forced) {
     OptionalLong seconds = time.isEmpty() ? OptionalLong.of(0) : parseSeconds(time);
     if (seconds.isEmpty()) {
       return invalidDuration(time);
@@ -68,7 +69,8 @@ public sealed interface OperatorRequest {
     String truncatedUser =
         name.substring(0, Math.min(name.length(), ControlRequest.Administer.USER_MAX));
     return new Valid(
-        new ControlRequest.Administer(kind, on, seconds.getAsLong(), truncatedUser, target), true);
+        new ControlRequest.Administer(kind, on, seconds.getAsLong(), truncatedUser, target, forced),
+        true);
   }
 
   /**

@@ -2,6 +2,7 @@ package heartbeat4j.tools.status;
 
 import heartbeat4j.daemon.control.DaemonEndpoint;
 import heartbeat4j.daemon.control.status.StatusJson;
+import heartbeat4j.protocol.model.OutsideReader;
 import heartbeat4j.protocol.model.status.DatabaseStatus;
 import heartbeat4j.protocol.model.status.StatusDocument;
 import heartbeat4j.protocol.model.status.StatusProblems;
@@ -60,6 +61,7 @@ public final class DatabaseView {
       }
       TextLayout.wrap("", "  ", database.name() + ": " + database.summary()).forEach(lines::add);
       new StatusView(document, coloured).addTableIfNotEmpty(rows(database), lines);
+      new StatusView(document, coloured).addTableIfNotEmpty(readerRows(database), lines);
       database.describeKeptLog().ifPresent(it -> lines.add("").add(it));
       if (!database.notes().isEmpty()) {
         addNotes(database, lines.add(""));
@@ -80,6 +82,23 @@ public final class DatabaseView {
     for (DatabaseStatus.Member it : database.members()) {
       rows.add(
           Cell.row(it.node(), it.role(), it.state(), it.describeLag(), it.describeCanTakeOver()));
+    }
+    return rows;
+  }
+
+  private static List<List<Cell>> readerRows(DatabaseStatus database) {
+    List<List<Cell>> rows = new ArrayList<>();
+    rows.add(Cell.row("SLOT", "TYPE", "BEHIND", "READER"));
+    for (OutsideReader it : database.readers()) {
+      String client = it.client().isEmpty() ? "connected" : it.client();
+      rows.add(
+          Cell.row(
+              it.slot().isEmpty() ? "-" : it.slot(),
+              it.logical() ? "logical" : "physical",
+              it.behindBytes().isPresent()
+                  ? DatabaseStatus.formatBytes(it.behindBytes().getAsLong())
+                  : "-",
+              it.connected() ? client : "not connected"));
     }
     return rows;
   }

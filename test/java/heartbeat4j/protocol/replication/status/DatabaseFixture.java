@@ -16,6 +16,7 @@ import heartbeat4j.protocol.replication.model.ReplicationSettings;
 import heartbeat4j.protocol.replication.model.ReplicationView;
 import heartbeat4j.protocol.replication.model.ServerCondition;
 import heartbeat4j.protocol.replication.model.ServerReadiness;
+import heartbeat4j.protocol.replication.model.SlotStatus;
 import heartbeat4j.protocol.replication.model.UnmetCondition;
 import heartbeat4j.protocol.replication.model.Voters;
 import java.time.Duration;
@@ -68,6 +69,7 @@ public final class DatabaseFixture {
   private String owner = "alice";
   private boolean confirmed = true;
   private boolean listsReplicas = true;
+  private final Map<NodeName, SlotStatus> slots = new TreeMap<>();
   private long lag;
   private KeptLog keptLog = KeptLog.NONE;
 
@@ -119,6 +121,11 @@ public final class DatabaseFixture {
   DatabaseFixture emptied(NodeName node) {
     emptied.add(node);
     return report(node, ServerCondition.NEEDS_COPY, "its data directory is empty");
+  }
+
+  public DatabaseFixture slots(NodeName node, SlotStatus status) {
+    slots.put(node, status);
+    return this;
   }
 
   public DatabaseFixture lagging(long bytes) {
@@ -276,7 +283,8 @@ public final class DatabaseFixture {
             unmet.getOrDefault(node, List.of()),
             checksums.getOrDefault(node, new TreeMap<>()),
             List.of(),
-            settings.getOrDefault(node, new TreeMap<>())),
+            settings.getOrDefault(node, new TreeMap<>()),
+            slots.getOrDefault(node, SlotStatus.NONE)),
         node.equals(ALICE) ? keptLog : KeptLog.NONE,
         node + ":5432");
   }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.protocol.model.NextStep;
 import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.OutsideReader;
 import heartbeat4j.protocol.model.message.Message;
 import heartbeat4j.protocol.replication.model.Ballot;
 import heartbeat4j.protocol.replication.model.CatalogFault;
@@ -16,6 +17,7 @@ import heartbeat4j.protocol.replication.model.ReplicationMessage;
 import heartbeat4j.protocol.replication.model.ReplicationRecord;
 import heartbeat4j.protocol.replication.model.ServerCondition;
 import heartbeat4j.protocol.replication.model.ServerReadiness;
+import heartbeat4j.protocol.replication.model.SlotStatus;
 import heartbeat4j.protocol.replication.model.StoredCopy;
 import heartbeat4j.protocol.replication.model.UnmetCondition;
 import heartbeat4j.protocol.replication.model.Voters;
@@ -24,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -135,6 +138,37 @@ class ReplicationCodecTest {
         (ReplicationMessage.Report) ReplicationCodec.decode(fields).orElseThrow().message();
 
     assertEquals(KeptLog.NONE, decoded.keptLog());
+  }
+
+  @Test
+  void readersThatDoNotFitAreCounted() {
+    List<OutsideReader> readers =
+        IntStream.range(0, 100)
+            .mapToObj(i ->
+                i % 2 == 0
+                    ? new OutsideReader("slot" + i, "", true, false, OptionalLong.empty())
+                    : new OutsideReader("", "dave at ::1", false, true, OptionalLong.of(i)))
+            .toList();
+    var report =
+        new ReplicationMessage.Report(
+            1,
+            Ballot.NONE,
+            0,
+            LogPosition.NONE,
+            ServerCondition.PRIMARY,
+            "",
+            Optional.empty(),
+            LogPosition.NONE,
+            List.of(),
+            ServerReadiness.NONE.withSlots(new SlotStatus(readers, 0, List.of("feed", "site"))),
+            KeptLog.NONE,
+            "");
+
+    SlotStatus slots = readinessIn(ReplicationCodec.encode(DATABASE, report)).slots();
+
+    assertTrue(slots.readers().size() > 10 && slots.omittedReaders() > 0, slots.toString());
+    assertEquals(readers.subList(0, 100 - slots.omittedReaders()), slots.readers());
+    assertEquals(List.of("feed", "site"), slots.missing());
   }
 
   private static ServerReadiness readinessIn(List<Message.Text> fields) {

@@ -37,6 +37,9 @@ public final class ConnectionStrings {
           + " -c log_replication_commands=off -c log_min_messages=fatal"
           + " -c log_min_error_statement=panic -c lc_messages=C -c temp_file_limit=-1";
 
+  /** The synchronisation of logical slots needs this after the value of {@link #upstream}. */
+  public static final String WITH_DATABASE = " dbname=postgres";
+
   /** A rewind or copy has no time limit, so TCP must detect a source that has lost power. */
   private static final String KEEPALIVES =
       " connect_timeout=5 keepalives_idle=10 keepalives_interval=5 keepalives_count=3"
@@ -93,9 +96,11 @@ public final class ConnectionStrings {
       throws IOException {
     Matcher matcher = HOST_AND_PORT.matcher(value);
     String address = matcher.lookingAt() ? address(matcher.group(1), matcher.group(2)) : "";
-    return ADDRESS.matcher(address).matches() && value.equals(upstream(instance, address, self))
-        ? address
-        : "";
+    if (!ADDRESS.matcher(address).matches()) {
+      return "";
+    }
+    String own = upstream(instance, address, self);
+    return value.equals(own) || value.equals(own + WITH_DATABASE) ? address : "";
   }
 
   public static String address(String host, String port) {

@@ -183,6 +183,10 @@ public record PostgresqlCluster(
     return dataDirectory.resolve("pg_wal");
   }
 
+  public Path slotDirectory() {
+    return dataDirectory.resolve("pg_replslot");
+  }
+
   public Path standbySignal() {
     return dataDirectory.resolve("standby.signal");
   }

@@ -65,7 +65,7 @@ public record PostgresqlConfig(
    */
   private static final Pattern MARKED =
       Pattern.compile(
-          "(wal_log_hints|hot_standby)=oN|wal_level=rEPLICA|wal_keep_size=\\+\\d+MB"
+          "(wal_log_hints|hot_standby(_feedback)?)=oN|wal_level=rEPLICA|wal_keep_size=\\+\\d+MB"
               + "|(listen_addresses|wal_(sender|receiver)_timeout|max_\\w+)=[\\w*]+ "
               + ("|\\w+_command=.*/" + WRAPPER_SCRIPT + " "),
           Pattern.DOTALL);
@@ -243,6 +243,11 @@ public record PostgresqlConfig(
 
   public boolean isOff(String name) {
     return value(name).filter(it -> it.matches("(?i)off?|f(a(l(se?)?)?)?|no?|0")).isPresent();
+  }
+
+  /** Whether the operator has enabled the failover slots of PostgreSQL 17 and later. */
+  public boolean synchronizesSlots() {
+    return find("sync_replication_slots").isPresent() && !isOff("sync_replication_slots");
   }
 
   public PostgresqlConfig only(Path file) {

@@ -13,6 +13,11 @@ public final class ReplicaNames {
   /** No node has this application name, because it contains a space. */
   public static final String BLOCKED = "heartbeat (blocked)";
 
+  /**
+   * Matches each {@link #slotName}, in Java and in SQL. Such a name is reserved for the cluster.
+   */
+  public static final String SLOT_PATTERN = "heartbeat_node_[a-z0-9_]+_[0-9a-f]{8}";
+
   /** The server cuts an application name off after 63 bytes, and replaces unusual characters. */
   private static final Pattern PLAIN = Pattern.compile("[a-z0-9._-]{1,63}");
 
@@ -28,6 +33,20 @@ public final class ReplicaNames {
     return prefix.substring(0, Math.min(prefix.length(), PREFIX_LENGTH_MAX))
         + "~"
         + UUID.nameUUIDFromBytes(node.text().getBytes(UTF_8));
+  }
+
+  /** The slot through which a node streams if PostgreSQL synchronises logical slots. */
+  public static String slotName(NodeName node) {
+    return slotName(applicationName(node));
+  }
+
+  /** A slot's name permits fewer characters, so a hash keeps similar names apart. */
+  public static String slotName(String applicationName) {
+    String plain = applicationName.replaceAll("[^a-z0-9]", "_");
+    return "heartbeat_node_%s_%.8s"
+        .formatted(
+            plain.substring(0, Math.min(plain.length(), PREFIX_LENGTH_MAX)),
+            UUID.nameUUIDFromBytes(applicationName.getBytes(UTF_8)));
   }
 
   public static String format(Requirement requirement) {

@@ -65,6 +65,7 @@ public final class ServerMonitor implements AutoCloseable {
     long flushedAt;
 
     volatile String loadTime = "";
+    volatile boolean hasOutsideReaders;
 
     Connection(PsqlSession session, Postmaster postmaster) {
       this.session = session;
@@ -107,6 +108,7 @@ public final class ServerMonitor implements AutoCloseable {
     }
     ServerSample sample = ServerSample.parse(rows.get());
     current.loadTime = sample.settings().loadTime();
+    current.hasOutsideReaders = sample.hasOutsideReaders();
     return sample.inRecovery()
         ? readReplica(cluster, current, sample)
         : readPrimary(current, sample);
@@ -207,6 +209,10 @@ public final class ServerMonitor implements AutoCloseable {
   /** When the server has last loaded its configuration; empty without a session. */
   public String loadTime() {
     return connection.map(it -> it.loadTime).orElse("");
+  }
+
+  public boolean hasOutsideReaders() {
+    return connection.filter(it -> it.hasOutsideReaders).isPresent();
   }
 
   /** Ends the session, also during a query; the next one opens another. */

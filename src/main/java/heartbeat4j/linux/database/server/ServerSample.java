@@ -175,6 +175,11 @@ public record ServerSample(
         hazards.stream().findFirst());
   }
 
+  /** Whether a primary sends its log to anything but a data node. */
+  boolean hasOutsideReaders() {
+    return !inRecovery && senders.stream().anyMatch(it -> !it.ownRole && it.sent > 0);
+  }
+
   /** The server ignores the case when it matches synchronous_standby_names. */
   private List<Sender> sendersNamed(String name) {
     return senders.stream().filter(it -> it.name.equalsIgnoreCase(name)).toList();

@@ -82,6 +82,11 @@ public record DerivedFiles(PostgresqlCluster cluster) {
         settings.put(name, "on");
       }
     }
+    String feedback = "hot_standby_feedback";
+    if (operators.synchronizesSlots()
+        && (operators.find(feedback).isEmpty() || operators.isOff(feedback))) {
+      settings.put(feedback, "on");
+    }
     if (operators.find("wal_retrieve_retry_interval").isEmpty()) {
       settings.put("wal_retrieve_retry_interval", "200ms");
     }

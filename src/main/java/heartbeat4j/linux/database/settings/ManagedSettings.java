@@ -40,6 +40,9 @@ public final class ManagedSettings {
 
   public static final String HEADER = "# Managed by heartbeat; changes are overwritten.\n";
 
+  /** The senders of failover slots send only what the node with this slot has confirmed. */
+  public static final String STANDBY_SLOTS = "synchronized_standby_slots";
+
   private static final String STANDBY_NAMES = "synchronous_standby_names";
 
   private static final Duration LOCK_WAIT_MAX = Duration.ofSeconds(2);
@@ -72,19 +75,41 @@ public final class ManagedSettings {
   }
 
   public void require(Requirement requirement) throws IOException {
-    write(SYNCHRONOUS, settingsFor(requirement));
+    write(SYNCHRONOUS, settingsFor(ReplicaNames.format(requirement)));
+  }
+
+  /** Adapts the stored requirement to sync_replication_slots. Returns whether it has changed. */
+  public boolean refreshStandbySlots() throws IOException {
+    if (ownSettings(cluster.config(), SYNCHRONOUS).containsKey(STANDBY_SLOTS)
+        == cluster.config().synchronizesSlots()) {
+      return false;
+    }
+    synchronized (cluster.writeLock()) {
+      String names = ownSettings(cluster.readConfig(), SYNCHRONOUS).get(STANDBY_NAMES);
+      if (names != null) {
+        write(SYNCHRONOUS, settingsFor(names));
+      }
+      return names != null;
+    }
   }
 
   /** Afterwards, {@link #require} needs no free space. */
   public void prepare(Requirement requirement) throws IOException {
     cluster.prepareWrite(
         directory().resolve(SYNCHRONOUS),
-        format(settingsFor(requirement)),
+        format(settingsFor(ReplicaNames.format(requirement))),
         PostgresqlCluster.PUBLIC_MODE);
   }
 
-  private static Map<String, String> settingsFor(Requirement requirement) {
-    return Map.of(STANDBY_NAMES, ReplicaNames.format(requirement));
+  /** Subscribers wait for the same replica as commits, so that no failover discards their rows. */
+  private Map<String, String> settingsFor(String standbyNames) {
+    Map<String, String> settings = new LinkedHashMap<>();
+    settings.put(STANDBY_NAMES, standbyNames);
+    if (cluster.config().synchronizesSlots()) {
+      String name = standbyNames.replace("\"", "");
+      settings.put(STANDBY_SLOTS, name.isEmpty() ? "" : ReplicaNames.slotName(name));
+    }
+    return settings;
   }
 
   /** Writes and removes a file that the server ignores. */
@@ -116,7 +141,7 @@ public final class ManagedSettings {
     Optional<String> override =
         config.assignments().stream()
             .dropWhile(it -> !it.file().equals(own))
-            .filter(it -> it.name().equals(STANDBY_NAMES) && !it.file().equals(own))
+            .filter(it -> settingsFor("").containsKey(it.name()) && !it.file().equals(own))
             .filter(it -> !it.file().endsWith(PostgresqlConfig.AUTO_FILE))
             .map(it ->
                 "%s in %s overrides %s; remove it there"
@@ -131,16 +156,47 @@ public final class ManagedSettings {
    * does not exist, so that no client sees one succeed.
    */
   public void follow(String address, NodeName self) throws IOException {
-    String upstream = ConnectionStrings.upstream(cluster.instance(), address, self);
+    // Only a daemon creates the nodes' slots, so during the setup the primary has none either.
+    Path ownSlot = cluster.slotDirectory().resolve(ReplicaNames.slotName(ReplicaNames.BLOCKED));
+    Map<String, String> settings = connectionTo(address, self, Files.exists(ownSlot));
     require(Requirement.BLOCKED);
-    Map<String, String> settings = new LinkedHashMap<>();
-    settings.put("primary_conninfo", upstream);
-    settings.put("primary_slot_name", "");
     settings.putAll(cancelRecoveryTargets());
     new ReplicaTimeline(cluster.reloaded())
         .stored()
         .ifPresent(it -> settings.put(ReplicaTimeline.SETTING, it.toString()));
     write(UPSTREAM, settings);
+  }
+
+  private Map<String, String> connectionTo(String address, NodeName self, boolean slotOffered)
+      throws IOException {
+    boolean usesSlot = slotOffered && cluster.config().synchronizesSlots();
+    String upstream = ConnectionStrings.upstream(cluster.instance(), address, self);
+    Map<String, String> settings = new LinkedHashMap<>();
+    settings.put("primary_conninfo", upstream + (usesSlot ? ConnectionStrings.WITH_DATABASE : ""));
+    settings.put("primary_slot_name", usesSlot ? ReplicaNames.slotName(self) : "");
+    return settings;
+  }
+
+  /**
+   * Adapts a replica that still follows that address to sync_replication_slots, and to whether its
+   * primary has a slot for it. Returns whether the file has changed.
+   */
+  public boolean refreshUpstreamSlot(String address, NodeName self, boolean slotOffered)
+      throws IOException {
+    Map<String, String> wanted = connectionTo(address, self, slotOffered);
+    if (ownSettings(cluster.config(), UPSTREAM).entrySet().containsAll(wanted.entrySet())) {
+      return false;
+    }
+    synchronized (cluster.writeLock()) {
+      Map<String, String> settings = ownSettings(cluster.readConfig(), UPSTREAM);
+      String present = settings.getOrDefault("primary_conninfo", "");
+      if (!ConnectionStrings.addressOf(present, cluster.instance(), self).equals(address)) {
+        return false;
+      }
+      settings.putAll(wanted);
+      write(UPSTREAM, settings);
+      return true;
+    }
   }
 
   /**
@@ -159,7 +215,7 @@ public final class ManagedSettings {
   /** Changes the timeline that {@link #follow} keeps; without one, a replica follows the newest. */
   void setTimeline(Optional<Long> timeline) throws IOException {
     PostgresqlConfig config = cluster.readConfig();
-    Map<String, String> settings = upstreamSettings(config);
+    Map<String, String> settings = ownSettings(config, UPSTREAM);
     settings.remove(ReplicaTimeline.SETTING);
     timeline
         .map(String::valueOf)
@@ -170,15 +226,15 @@ public final class ManagedSettings {
 
   /** Undoes the address of {@link #follow}. */
   public void detach() throws IOException {
-    Map<String, String> settings = upstreamSettings(cluster.config());
+    Map<String, String> settings = ownSettings(cluster.config(), UPSTREAM);
     settings.put("primary_conninfo", "");
     write(UPSTREAM, settings);
   }
 
-  private Map<String, String> upstreamSettings(PostgresqlConfig config) {
+  private Map<String, String> ownSettings(PostgresqlConfig config, String fileName) {
     Map<String, String> settings = new LinkedHashMap<>();
     config
-        .only(directory().resolve(UPSTREAM))
+        .only(directory().resolve(fileName))
         .assignments()
         .forEach(it -> settings.put(it.name(), it.value()));
     return settings;
@@ -239,11 +295,15 @@ public final class ManagedSettings {
   private void write(String fileName, Map<String, String> settings) throws IOException {
     Path file = directory().resolve(fileName);
     String text = format(settings);
-    if (cluster.read(file).equals(Optional.of(text))) {
-      // A server can thus start on a full disk. A former attempt may have failed at its last step.
-      cluster.files().sync(directory());
-    } else {
-      cluster.write(file, text, PostgresqlCluster.PUBLIC_MODE);
+    // A refresh in the background holds the lock from its read on, so it never undoes this write.
+    synchronized (cluster.writeLock()) {
+      if (cluster.read(file).equals(Optional.of(text))) {
+        // A server can thus start on a full disk. A former attempt may have failed at its last
+        // step.
+        cluster.files().sync(directory());
+      } else {
+        cluster.write(file, text, PostgresqlCluster.PUBLIC_MODE);
+      }
     }
 
     removeOverrides(settings.keySet());

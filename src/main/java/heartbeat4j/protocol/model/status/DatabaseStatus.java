@@ -1,6 +1,7 @@
 package heartbeat4j.protocol.model.status;
 
 import heartbeat4j.protocol.model.NextStep;
+import heartbeat4j.protocol.model.OutsideReader;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -19,6 +20,7 @@ import java.util.stream.Stream;
  * @param record absent if this node has none
  * @param members the nodes that keep its data, in ha.cf order
  * @param keptLog absent unless the primary keeps more log for a node that is away
+ * @param readers the slots of the running primary, and its outside replicas without a slot
  */
 public record DatabaseStatus(
     String name,
@@ -28,11 +30,13 @@ public record DatabaseStatus(
     Optional<Roles> record,
     List<Member> members,
     Optional<Retention> keptLog,
+    List<OutsideReader> readers,
     List<Note> notes) {
   private static final List<String> BYTE_UNITS = List.of("KiB", "MiB", "GiB", "TiB");
 
   public DatabaseStatus {
     members = List.copyOf(members);
+    readers = List.copyOf(readers);
     notes = List.copyOf(notes);
   }
 
@@ -166,14 +170,14 @@ public record DatabaseStatus(
         .toList();
   }
 
-  /** This status with another name for its group, and without any program's output. */
+  /** This status with another name for its group, and without readers or any program's output. */
   public DatabaseStatus redacted(String publicGroup) {
     List<Member> plain =
         members.stream()
             .map(it -> new Member(it.node, it.role, it.state, "", it.behindBytes, it.canTakeOver))
             .toList();
     return new DatabaseStatus(
-        name, publicGroup, summary, synchronous, record, plain, keptLog, List.of());
+        name, publicGroup, summary, synchronous, record, plain, keptLog, List.of(), List.of());
   }
 
   /** The role, state and lag of each node, the primary first. */

@@ -32,6 +32,22 @@ public record ReplicationView(
     incomplete = Collections.unmodifiableSortedSet(new TreeSet<>(incomplete));
   }
 
+  /** What that node has last reported; nothing if it does not report. */
+  public ServerReadiness readinessOf(NodeName node) {
+    return reports.containsKey(node) ? reports.get(node).readiness() : ServerReadiness.NONE;
+  }
+
+  /** Whether another node is the primary, and has slots. Release 4.5.0 only has a note for them. */
+  public boolean otherPrimaryHasSlots() {
+    return record
+        .map(ReplicationRecord::primary)
+        .filter(it -> !it.equals(settings.self()))
+        .map(this::readinessOf)
+        .filter(
+            it -> !it.slots().readers().isEmpty() || it.has(UnmetCondition.Kind.SLOT_ON_PRIMARY))
+        .isPresent();
+  }
+
   /**
    * The addresses of the other servers with the present data: the primary, and those that stream
    * and may become primary.

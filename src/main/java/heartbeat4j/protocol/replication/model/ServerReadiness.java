@@ -23,7 +23,8 @@ public record ServerReadiness(
     List<UnmetCondition> unmet,
     SortedMap<Aspect, Long> checksums,
     List<CatalogFault> catalogFaults,
-    SortedMap<Integer, String> settings) {
+    SortedMap<Integer, String> settings,
+    SlotStatus slots) {
   /** That of a witness. */
   public static final ServerReadiness NONE = of(List.of());
 
@@ -55,13 +56,30 @@ public record ServerReadiness(
     settings = Collections.unmodifiableSortedMap(new TreeMap<>(settings));
   }
 
+  /** The result before {@link #withSlots}. */
+  public ServerReadiness(
+      List<UnmetCondition> unmet,
+      SortedMap<Aspect, Long> checksums,
+      List<CatalogFault> catalogFaults,
+      SortedMap<Integer, String> settings) {
+    this(unmet, checksums, catalogFaults, settings, SlotStatus.NONE);
+  }
+
   public static ServerReadiness of(List<UnmetCondition> unmet) {
     return new ServerReadiness(unmet, new TreeMap<>(), List.of(), new TreeMap<>());
   }
 
   public ServerReadiness with(List<UnmetCondition> more) {
     return new ServerReadiness(
-        Stream.concat(more.stream(), unmet.stream()).toList(), checksums, catalogFaults, settings);
+        Stream.concat(more.stream(), unmet.stream()).toList(),
+        checksums,
+        catalogFaults,
+        settings,
+        slots);
+  }
+
+  public ServerReadiness withSlots(SlotStatus found) {
+    return new ServerReadiness(unmet, checksums, catalogFaults, settings, found);
   }
 
   /**
@@ -78,7 +96,7 @@ public record ServerReadiness(
         });
       }
     }
-    return new ServerReadiness(unmet, checksums, catalogFaults, reported);
+    return new ServerReadiness(unmet, checksums, catalogFaults, reported, slots);
   }
 
   public boolean has(UnmetCondition.Kind kind) {

@@ -31,7 +31,10 @@ public record UnmetCondition(Kind kind, String cause, NextStep remedy) {
     RESTART_PENDING(Impact.NOTE, "the server on %s needs a restart for changed settings"),
     /** The status hides it, or makes it a warning, depending on the other nodes. */
     APPLY_UNFINISHED(Impact.NOTE, "a change of the settings from %s has not been completed"),
-    SLOT_ON_PRIMARY(Impact.NOTE, "a switchover or failover does not carry over the slots on %s"),
+    SLOT_ON_PRIMARY(Impact.NOTE, "a switchover or failover loses replication slots of %s"),
+    SLOT_NOT_COPIED(Impact.NOTE, "%s has no complete copy of a replication slot yet"),
+    SLOT_NOT_FOLLOWED(Impact.NOTHING, "the reader of a slot has not followed the new primary %s"),
+    SLOTS_NOT_MAINTAINED(Impact.NOTHING, "the cluster cannot maintain the replication slots on %s"),
     SLOT_UNREAD(Impact.NOTE, "the replica %s has a replication slot that nobody reads"),
     SLOT_RETAINS_LOG(Impact.NOTHING, "an unread replication slot fills the disk of %s with log"),
     TABLESPACE(Impact.NOTHING, "%s has a tablespace, so no replica can be copied from it"),

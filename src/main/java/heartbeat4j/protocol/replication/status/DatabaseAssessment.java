@@ -1,5 +1,6 @@
 package heartbeat4j.protocol.replication.status;
 
+import heartbeat4j.protocol.model.NextStep;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.status.DatabaseStatus;
 import heartbeat4j.protocol.model.status.DatabaseStatus.Member;
@@ -10,7 +11,9 @@ import heartbeat4j.protocol.model.status.StatusProblem;
 import heartbeat4j.protocol.model.status.StatusProblem.Code;
 import heartbeat4j.protocol.replication.model.ReplicationRecord;
 import heartbeat4j.protocol.replication.model.ReplicationView;
+import heartbeat4j.protocol.replication.model.SlotStatus;
 import heartbeat4j.protocol.replication.model.UnmetCondition;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -53,6 +56,15 @@ public final class DatabaseAssessment {
 
   public DatabaseStatus status() {
     ReplicationView view = facts.view();
+    SlotStatus slots =
+        view.record().map(it -> facts.readinessOf(it.primary()).slots()).orElse(SlotStatus.NONE);
+    List<DatabaseStatus.Note> notes = new ArrayList<>(new ReadinessFaults(facts).findNotes());
+    if (slots.omittedReaders() > 0) {
+      notes.add(
+          new DatabaseStatus.Note(
+              slots.omittedReaders() + " readers that are less far behind are not listed",
+              new NextStep("see pg_replication_slots and pg_stat_replication on the primary")));
+    }
     return new DatabaseStatus(
         facts.name(),
         facts.context().group(),
@@ -61,7 +73,8 @@ public final class DatabaseAssessment {
         view.record().map(this::toRoles),
         view.settings().dataNodes().stream().map(this::toMember).toList(),
         findKeptLog(),
-        new ReadinessFaults(facts).findNotes());
+        slots.readers(),
+        notes);
   }
 
   private Optional<DatabaseStatus.Retention> findKeptLog() {

@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.joining;
 
 import heartbeat4j.protocol.model.NextStep;
 import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.OutsideReader;
 import heartbeat4j.protocol.model.message.Message;
 import heartbeat4j.protocol.replication.model.CatalogFault;
 import heartbeat4j.protocol.replication.model.KeptLog;
@@ -13,6 +14,7 @@ import heartbeat4j.protocol.replication.model.ReplicationMessage;
 import heartbeat4j.protocol.replication.model.ReplicationRecord;
 import heartbeat4j.protocol.replication.model.ServerCondition;
 import heartbeat4j.protocol.replication.model.ServerReadiness;
+import heartbeat4j.protocol.replication.model.SlotStatus;
 import heartbeat4j.protocol.replication.model.StoredCopy;
 import heartbeat4j.protocol.replication.model.UnmetCondition;
 import heartbeat4j.protocol.replication.model.Voters;
@@ -21,6 +23,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -42,6 +45,9 @@ public final class ReplicationCodec {
    * report fits one packet.
    */
   private static final int UNMET_LENGTH_MAX = 2 * DETAIL_LENGTH_MAX;
+
+  /** Further readers and missing slots are left out. A node has only one of the two kinds. */
+  private static final int SLOTS_LENGTH_MAX = 2 * DETAIL_LENGTH_MAX;
 
   private static final int HASH_DIGITS = 4;
 
@@ -250,6 +256,7 @@ public final class ReplicationCodec {
       fields.add("command" + i, command);
     }
     fields.add("settings", formatSettings(readiness.settings(), UNMET_LENGTH_MAX - length));
+    addSlots(fields, readiness.slots());
     fields.add("faults", formatHashes(readiness.catalogFaults(), CatalogFault::sentenceHash));
     fields.add("objects", formatHashes(readiness.catalogFaults(), CatalogFault::objectHash));
     fields.add(
@@ -257,6 +264,61 @@ public final class ReplicationCodec {
         readiness.checksums().entrySet().stream()
             .map(it -> it.getKey().name() + " " + Words.of(it.getValue()))
             .collect(joining(" ")));
+  }
+
+  private static void addSlots(Fields fields, SlotStatus slots) {
+    List<String> readers =
+        fit(slots.readers().stream().map(ReplicationCodec::formatReader).toList());
+    int omitted = slots.omittedReaders() + slots.readers().size() - readers.size();
+    fields.add("readers", String.join(" ", readers));
+    fields.add("omitted", omitted > 0 ? Words.of(omitted) : "");
+    fields.add("missing", String.join(" ", fit(slots.missing().stream().map(Words::of).toList())));
+  }
+
+  private static List<String> fit(List<String> entries) {
+    int count = 0;
+    for (int length = 0; count < entries.size(); count++) {
+      length += entries.get(count).length() + 1;
+      if (length > SLOTS_LENGTH_MAX) {
+        break;
+      }
+    }
+    return entries.subList(0, count);
+  }
+
+  /** The words that may be empty are in the middle. */
+  private static String formatReader(OutsideReader reader) {
+    return String.join(
+        " ",
+        flag(reader.logical()),
+        Words.of(reader.slot()),
+        Words.of(reader.client()),
+        flag(reader.connected()),
+        Words.of(reader.behindBytes().orElse(-1)));
+  }
+
+  private static SlotStatus readSlots(Fields fields) throws MalformedException {
+    List<OutsideReader> readers = new ArrayList<>();
+    for (Words words = fields.words("readers"); words.hasNext(); ) {
+      boolean logical = words.number() != 0;
+      String slot = words.text();
+      String client = words.text();
+      boolean connected = words.number() != 0;
+      long behind = words.number();
+      readers.add(
+          new OutsideReader(
+              slot,
+              client,
+              logical,
+              connected,
+              behind < 0 ? OptionalLong.empty() : OptionalLong.of(behind)));
+    }
+    List<String> missing = new ArrayList<>();
+    for (Words words = fields.words("missing"); words.hasNext(); ) {
+      missing.add(words.text());
+    }
+    return new SlotStatus(
+        readers, fields.has("omitted") ? (int) fields.words("omitted").number() : 0, missing);
   }
 
   private static String formatHashes(
@@ -343,7 +405,8 @@ public final class ReplicationCodec {
     while (sentences.hasNext()) {
       faults.add(new CatalogFault((int) objects.number(), (int) sentences.number()));
     }
-    return new ServerReadiness(unmet, checksums, faults, readSettings(fields.words("settings")));
+    return new ServerReadiness(
+        unmet, checksums, faults, readSettings(fields.words("settings")), readSlots(fields));
   }
 
   /** A later release may report a constant that this one lacks. */
