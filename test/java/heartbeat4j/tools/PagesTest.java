@@ -47,6 +47,7 @@ class PagesTest {
           "postgresql-on-drbd.md",
           "postgresql-operations.md",
           "postgresql-replication.md",
+          "postgresql-second-site.md",
           "services.md",
           "specification/commands.md",
           "specification/configuration-changes.md",
