@@ -28,12 +28,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Injects rounds of random, overlapping faults into a replicated database without fencing, which
- * has an archive, a publisher and a subscriber. It checks these promises:
+ * has an archive, a publisher, a subscriber and a reader of a physical slot. It checks these
+ * promises:
  *
  * <ul>
  *   <li>While something hangs, a complete copy with a majority and working disks serves.
  *   <li>The status does not stay OK without commits, and becomes OK after the repairs.
  *   <li>No row is lost that has been confirmed to a client or to the publisher.
+ *   <li>The slots survive, their readers follow, and the subscriber has exactly the primary's rows.
  * </ul>
  */
 @LabTest
@@ -222,20 +224,25 @@ class DatabaseFaultsIT {
           () -> cluster.lab.hosts().stream().map(this::isOk).reduce(true, Boolean::logicalAnd));
       client.assertNoneMissing();
       int published = outside.assertClusterHasEveryPublishedRow();
-      outside.subscribeAgain();
+      journal.note(
+          "  pg_receivewal has followed: %b; the subscriber has kept its slot: %b"
+              .formatted(outside.assertReceiverFollows(), outside.assertSubscriberFollows()));
       journal.note(
           "OK after %d faults: %d acknowledged and %d published rows, none lost; %d copies"
               .formatted(count, client.acknowledged().size(), published, copies));
       cluster.awaitOk();
     }
 
-    /** Makes the copy that the status requests for this host; no other help is given. */
+    /** Makes the copies that the status requests; no other help is given. */
     private boolean isOk(LabHost host) {
       Shell.Output output = host.command("ha", "status");
       if (output.text().matches("(?s).*ha replica copy \\S+ on " + host.name() + ".*")) {
         journal.note("copying to " + host.name() + "\n" + output.text());
         sh(host, "ha replica copy --yes");
         copies++;
+      }
+      if (output.text().contains("(received)")) {
+        outside.restartReceiverIfAhead();
       }
       return output.exit() == 0;
     }

@@ -2,6 +2,7 @@ package heartbeat4j.live.replication;
 
 import static heartbeat4j.live.replication.DatabaseLab.sh;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.live.lab.Await;
 import heartbeat4j.live.lab.Lab;
@@ -9,9 +10,12 @@ import heartbeat4j.live.lab.LabHost;
 
 /**
  * A PostgreSQL server on the client's host, which ends with the lab. It publishes numbered rows to
- * the cluster, and subscribes to those of the {@link RowClient}. It also runs clients that stall.
+ * the cluster, and subscribes to those of the {@link RowClient}, with a failover slot if the
+ * version has them. Its host also runs pg_receivewal on a physical slot, and clients that stall.
  */
 final class OutsideServer {
+  static final boolean HAS_FAILOVER_SLOTS = Integer.parseInt(DatabaseLab.VERSION) >= 17;
+
   private static final String HOME = "/var/lib/postgresql";
   private static final String PROGRAMS = "/usr/lib/postgresql/" + DatabaseLab.VERSION + "/bin";
   private static final String LOCAL = "host=" + Lab.ROUTER + " user=postgres dbname=postgres";
@@ -51,10 +55,32 @@ final class OutsideServer {
       wait
       """;
 
+  /** It has no timeout of its own for a primary that has vanished. */
+  private static final String RECEIVER =
+      """
+      install -d HOME/received
+      echo $$ >HOME/receiver
+      exec PROGRAMS/pg_receivewal --synchronous --slot=received -D HOME/received \\
+        -d 'host=%s user=outside connect_timeout=3 tcp_user_timeout=15000' 2>HOME/receiver.log
+      """
+          .formatted(DatabaseLab.VIP);
+
+  private static final String SLOTS =
+      "select string_agg(slot_name, ' ' order by slot_name) from pg_replication_slots"
+          + " where not temporary and slot_name !~ '^heartbeat_node_'";
+
+  private static final String TIMELINE = "select left(pg_walfile_name(pg_current_wal_lsn()), 8)";
+
   private final DatabaseLab cluster;
   private final LabHost host;
   private int subscriptions;
   private boolean stalled;
+
+  /** Set when pg_receivewal begins again; cleared by the next assertion. */
+  private boolean receiverRestarted;
+
+  /** The primary's timeline when all replicas last had the slots. */
+  private long timeline;
 
   /** Changes the settings of the first primary, before the replication is set up. */
   static void admit(LabHost primary) {
@@ -66,6 +92,11 @@ final class OutsideServer {
         runuser -u postgres -- psql -c 'create role outside login superuser'
         """
             .formatted(DatabaseLab.VERSION, Lab.ROUTER, DatabaseLab.CONFIG_DIRECTORY));
+    if (HAS_FAILOVER_SLOTS) {
+      sh(
+          primary,
+          "pg_conftool %s main set sync_replication_slots on".formatted(DatabaseLab.VERSION));
+    }
   }
 
   /** The cluster's subscription has PostgreSQL's defaults, and is newer than the replication. */
@@ -84,6 +115,8 @@ final class OutsideServer {
         "printf %s \"$1\" | psql -Xq \"$0\"",
         LOCAL,
         "insert into feed default values \\watch 0.1\n");
+    sql(CLUSTER, "select pg_create_physical_replication_slot('received', true)");
+    host.runInBackground("receiver", "sh", "-c", expand(RECEIVER));
   }
 
   private static String expand(String script) {
@@ -104,22 +137,86 @@ final class OutsideServer {
     return Integer.parseInt(last);
   }
 
-  /** As an operator must after a change of the primary, which does not carry a slot over. */
-  void subscribeAgain() {
+  /**
+   * Asserts that pg_receivewal gets the primary's newest log. Returns false if it had log that a
+   * failover has discarded, which the status must report; it then begins again.
+   */
+  boolean assertReceiverFollows() {
+    assertEquals("received", sql(CLUSTER, SLOTS + " and slot_type = 'physical'"));
+    String follows =
+        "select count(*) = 1 from pg_stat_replication join pg_replication_slots on pid = active_pid"
+            + " where slot_name = 'received' and flush_lsn >= '%s'"
+                .formatted(sql(CLUSTER, "select pg_current_wal_flush_lsn()"));
+    Await.until(
+        "pg_receivewal follows, or the status says that it cannot",
+        () -> sh(host, expand("tail HOME/receiver.log")) + "\n" + cluster.diagnostics(),
+        () -> sql(CLUSTER, follows).equals("t") || restartReceiverIfAhead());
+    await("pg_receivewal follows", CLUSTER, follows);
+    boolean restarted = receiverRestarted;
+    receiverRestarted = false;
+    return !restarted;
+  }
+
+  /** As the status advises, once the reader's own log confirms the cause. */
+  boolean restartReceiverIfAhead() {
+    boolean ahead =
+        sh(host, expand("tail -n 5 HOME/receiver.log")).contains("not in this server's history")
+            && cluster.alice.command("ha", "status").text().contains("(received)");
+    if (ahead) {
+      sh(host, expand("kill -KILL $(cat HOME/receiver); rm -r HOME/received HOME/receiver.log"));
+      sql(CLUSTER, "select pg_drop_replication_slot('received')");
+      sql(CLUSTER, "select pg_create_physical_replication_slot('received', true)");
+      host.runInBackground("receiver", "sh", "-c", expand(RECEIVER));
+      receiverRestarted = true;
+    }
+    return ahead;
+  }
+
+  /**
+   * Asserts that the subscriber has exactly the primary's rows, and then waits until the replicas
+   * have the slots that can survive, and no others. Returns false if it has needed a new
+   * subscription. A failover slot may be lost only by a second change of the primary in a row.
+   */
+  boolean assertSubscriberFollows() {
+    long now = Long.parseLong(sql(CLUSTER, TIMELINE), 16);
+    boolean kept =
+        !sql(CLUSTER, SLOTS + " and slot_type = 'logical' and wal_status <> 'lost'").isEmpty();
+    if (!kept) {
+      assertTrue(
+          subscriptions == 0 || !HAS_FAILOVER_SLOTS || now > timeline + 1,
+          () -> "the failover slot is lost\n" + cluster.diagnostics());
+      subscribeAgain();
+    }
+    String sum =
+        "select count(*), sum(n) from rows where n <= " + sql(CLUSTER, "select max(n) from rows");
+    Await.until(
+        "the subscriber has exactly the primary's rows",
+        () -> sql(LOCAL, sum) + " instead of " + sql(CLUSTER, sum) + "\n" + diagnostics(),
+        () -> sql(LOCAL, sum).equals(sql(CLUSTER, sum)));
+    String surviving = "received" + (HAS_FAILOVER_SLOTS ? " rows" + subscriptions : "");
+    for (LabHost node : cluster.dataNodes()) {
+      cluster.await(
+          node.name() + " has the slots " + surviving,
+          () -> node.holds(DatabaseLab.VIP) || DatabaseLab.localSql(node, SLOTS).equals(surviving));
+    }
+    timeline = now;
+    return kept;
+  }
+
+  private void subscribeAgain() {
     if (subscriptions > 0) {
       sql(LOCAL, "alter subscription rows disable; alter subscription rows set (slot_name = none)");
       sql(LOCAL, "drop subscription rows; truncate rows");
-    }
-    for (LabHost node : cluster.dataNodes()) {
-      DatabaseLab.localSql(
-          node,
-          "select pg_drop_replication_slot(slot_name) from pg_replication_slots where not active");
+      sql(
+          CLUSTER,
+          "select pg_drop_replication_slot(slot_name) from pg_replication_slots"
+              + " where slot_type = 'logical'");
     }
     sql(
         LOCAL,
-        "create subscription rows connection '%s' publication rows".formatted(CLUSTER)
-            + " with (copy_data = false, slot_name = rows%d)".formatted(++subscriptions));
-    await("the subscriber receives rows", LOCAL, "select count(*) > 0 from rows");
+        "create subscription rows connection '%s' publication rows with (slot_name = rows%d%s)"
+            .formatted(CLUSTER, ++subscriptions, HAS_FAILOVER_SLOTS ? ", failover" : ""));
+    await("the initial copy ends", LOCAL, "select srsubstate = 'r' from pg_subscription_rel");
   }
 
   /** The subscriber and some new clients stop reading; false if they have already. */
@@ -151,8 +248,12 @@ final class OutsideServer {
   private void await(String fact, String server, String condition) {
     Await.until(
         fact,
-        () -> sh(host, "tail -n 30 " + HOME + "/log") + "\n" + cluster.diagnostics(),
+        this::diagnostics,
         () -> host.run("timeout", "10", "psql", "-XqAtc", condition, server).line().equals("t"));
+  }
+
+  private String diagnostics() {
+    return sh(host, "tail -n 30 " + HOME + "/log") + "\n" + cluster.diagnostics();
   }
 
   private String sql(String server, String statement) {

@@ -136,15 +136,20 @@ final class RandomFaults {
   /** Moves the primary away, and waits until that has ended in any way, or has been refused. */
   Kind moveAway(LabHost primary, LabHost replica) {
     Kind kind = pick(List.of(Kind.MOVE, Kind.STANDBY));
-    String command = "ha move --wait %s %s".formatted(DatabaseLab.VIP, replica.name());
+    String command = "ha move --wait %s%s %s".formatted(force(), DatabaseLab.VIP, replica.name());
     if (kind == Kind.STANDBY) {
-      command = "ha standby --wait " + primary.name();
+      command = "ha standby --wait " + force() + primary.name();
       undoCommands.put("ha online " + primary.name(), primary);
     }
     journal.accept(command);
     journal.accept(
         primary.run("sh", "-c", "timeout 90 " + command).text().indent(4).stripTrailing());
     return kind;
+  }
+
+  /** Without failover slots, each move loses the subscriber's slot, and would be refused. */
+  private String force() {
+    return outside.isPresent() && !OutsideServer.HAS_FAILOVER_SLOTS ? "--force " : "";
   }
 
   private LabHost pickTarget() {
@@ -171,8 +176,9 @@ final class RandomFaults {
       case PARTIAL_PARTITION -> cut(both(host, other));
       case ONE_WAY_PARTITION -> cutOneWay(host, random.nextBoolean() ? others : List.of(other));
       case BLOCKED_REPLICATION -> blockReplication(host);
-      case MOVE -> succeeds(host, "ha move %s %s".formatted(DatabaseLab.VIP, other.name()));
-      case STANDBY -> set(host, "ha standby " + host.name(), "ha online " + host.name());
+      case MOVE ->
+          succeeds(host, "ha move %s%s %s".formatted(force(), DatabaseLab.VIP, other.name()));
+      case STANDBY -> set(host, "ha standby " + force() + host.name(), "ha online " + host.name());
       case RESTART -> succeeds(host, "systemctl restart --no-block heartbeat");
       case MAINTENANCE -> set(host, "ha maintenance", "ha maintenance --off");
       case HUNG_DATA_DISK -> hang(host, HangingDisks.Use.DATA);
