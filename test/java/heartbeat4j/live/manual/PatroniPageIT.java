@@ -32,6 +32,7 @@ class PatroniPageIT {
   private static final Path UNIT = Path.of("/lib/systemd/system/patroni.service");
   private static final String STOP = "3. Stop Patroni";
   private static final String ADOPT = "4. Adopt the servers";
+  private static final String CONTROLS = "Patroni still controls the server, as ";
   private static final String INODE = "stat -c %i " + DatabaseLab.DATA_DIRECTORY + "/PG_VERSION";
 
   @Test
@@ -45,9 +46,10 @@ class PatroniPageIT {
       String inode = sh(hosts.bob, INODE);
       Guide.follow(page.before(STOP), hosts);
       try (RowClient client = RowClient.start(hosts)) {
-        assertRefused(hosts, "bob: Patroni still controls the server, as its process");
-        sh(hosts.bob, "systemctl stop patroni");
-        assertRefused(hosts, "bob: Patroni still controls the server, as patroni.service is");
+        sh(hosts.alice, "systemctl stop patroni");
+        String refusal = hosts.alice.run("ha", "replica", "init", DatabaseLab.DATABASE).text();
+        assertTrue(refusal.contains("alice: " + CONTROLS + "patroni.service is enabled"), refusal);
+        assertTrue(refusal.contains("bob: " + CONTROLS + "its process"), refusal);
         long start = System.nanoTime();
 
         Guide.follow(page.section(STOP), hosts);
@@ -101,10 +103,5 @@ class PatroniPageIT {
         () ->
             patroni.isReady()
                 && localSql(to, "select sync_state from pg_stat_replication").equals("sync"));
-  }
-
-  private static void assertRefused(DatabaseLab hosts, String cause) {
-    String output = hosts.alice.run("ha", "replica", "init", DatabaseLab.DATABASE, "--yes").text();
-    assertTrue(output.contains(cause) && !output.contains("Steps:"), output);
   }
 }

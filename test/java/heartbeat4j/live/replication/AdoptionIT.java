@@ -112,7 +112,7 @@ class AdoptionIT {
 
       String refusal = assertFails(hosts, "because its timeline 2 is not in the history of alice");
       assertEquals("", sh(hosts.bob, FORMER_DATA));
-      System.out.println(sh(hosts.alice, refusal.substring(refusal.indexOf("ha replica init"))));
+      sh(hosts.alice, refusal.replaceFirst("(?s).*(ha replica init[^\n]*).*", "$1"));
 
       assertFalse(sh(hosts.bob, FORMER_DATA).isEmpty());
       assertEquals("", localSql(hosts.alice, SLOTS));

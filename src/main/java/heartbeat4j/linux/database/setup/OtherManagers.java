@@ -46,7 +46,7 @@ record OtherManagers(PostgresqlCluster cluster) {
           .or(() -> unit.map(it -> it + " is enabled"))
           .or(() -> Optional.of("it has a session there").filter(_ -> session))
           .map(it ->
-              "%s still controls the server, as %s; %s, and then on each of its nodes: systemctl disable --now %s"
+              "%s still controls the server, as %s; %s, and then on each of its nodes, the primary first: systemctl disable --now %s"
                   .formatted(manager.name, it, manager.step, unit.orElse(manager.unit)))
           .ifPresent(found::add);
     }
