@@ -120,7 +120,7 @@ public final class LayoutChange {
               .formatted(data, instance.version()));
     }
     // Patroni would overwrite the files.
-    List<String> managers = SetupSurvey.findManagers(cluster);
+    List<String> managers = new OtherManagers(cluster).find();
     if (!managers.isEmpty()) {
       throw new IOException(managers.getFirst());
     }

@@ -35,18 +35,21 @@ record OtherManagers(PostgresqlCluster cluster) {
               "plan an outage, stop its monitor"));
 
   /** Returns a clause with the evidence and the remedy for each manager. */
-  List<String> find(List<String> applicationNames) {
+  List<String> find() throws IOException {
+    List<List<String>> sessions =
+        SetupSurvey.query(cluster, "SELECT DISTINCT application_name || ' ' FROM pg_stat_activity");
     List<String> found = new ArrayList<>();
     for (Manager manager : MANAGERS) {
       Optional<String> unit = findUnit(manager);
       boolean session =
-          applicationNames.stream().anyMatch(it -> (it + " ").startsWith(manager.name + " "));
+          sessions.stream().anyMatch(it -> it.getFirst().startsWith(manager.name + " "));
       findProcess(manager)
           .map(it -> "its process " + it + " runs")
           .or(() -> unit.map(it -> it + " is enabled"))
           .or(() -> Optional.of("it has a session there").filter(_ -> session))
           .map(it ->
-              "%s still controls the server, as %s; %s, and then on each of its nodes, the primary first: systemctl disable --now %s"
+              ("%s still controls the server, as %s; %s, and then on each of its nodes, the"
+                      + " primary first: systemctl disable --now %s")
                   .formatted(manager.name, it, manager.step, unit.orElse(manager.unit)))
           .ifPresent(found::add);
     }
@@ -97,9 +100,8 @@ record OtherManagers(PostgresqlCluster cluster) {
   }
 
   private boolean namesData(String text) {
-    return Stream.of(
-            cluster.dataDirectory(),
-            cluster.config().value("data_directory").map(Path::of).orElse(cluster.dataDirectory()))
+    Path real = cluster.dataDirectory();
+    return Stream.of(real, cluster.config().value("data_directory").map(Path::of).orElse(real))
         .map(it -> Pattern.compile(Pattern.quote(it.toString()) + "/?(?![\\w./-])"))
         .anyMatch(it -> it.matcher(text).find());
   }

@@ -110,24 +110,18 @@ public final class SetupSurvey {
             && !config.isOff("archive_mode")
             && !archiveMode.equalsIgnoreCase("always"),
         PathStamp.exists(cluster.instance().passwordFile()),
-        findManagers(cluster),
+        new OtherManagers(cluster).find(),
         findObstacles(),
         new DiskLayout(cluster).logParent().map(Path::toString).orElse(""));
   }
 
-  static List<String> findManagers(PostgresqlCluster cluster) throws IOException {
-    List<List<String>> sessions =
-        query(cluster, "SELECT DISTINCT application_name FROM pg_stat_activity");
-    return new OtherManagers(cluster).find(sessions.stream().map(List::getFirst).toList());
-  }
-
   boolean needsRestart() throws IOException {
-    List<String> row =
-        PsqlSession.runOnce(cluster, control.localConnection(cluster), RESTART_QUERY, TIMEOUT)
-            .getFirst();
-    return ListenAddresses.parse(row.get(0)).isLocalOnly()
-        || row.get(1).equals("t")
-        || runsOutsideItsUnit();
+    for (List<String> row : query(cluster, RESTART_QUERY)) {
+      if (ListenAddresses.parse(row.get(0)).isLocalOnly() || row.get(1).equals("t")) {
+        return true;
+      }
+    }
+    return runsOutsideItsUnit();
   }
 
   /** systemd could then neither reload nor restart it, nor stop it cleanly at a shutdown. */
