@@ -224,7 +224,7 @@ class LayoutIT {
             """,
             0);
     Matcher advice =
-        Pattern.compile("(?s)other data nodes with (.*?), and run on alice:\n(.*)\nTo replicate")
+        Pattern.compile("other data nodes with (.*), and run on alice:\n((?:  .*\n)+)")
             .matcher(output);
     assertTrue(advice.find(), output);
 
