@@ -1,5 +1,6 @@
 package heartbeat4j.daemon.monitoring;
 
+import static heartbeat4j.protocol.replication.status.DatabaseFixture.BOB;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -9,6 +10,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import heartbeat4j.ProductText;
 import heartbeat4j.balancer.DirectorView;
+import heartbeat4j.daemon.control.Version;
 import heartbeat4j.daemon.control.status.StatusEditor;
 import heartbeat4j.daemon.control.status.StatusFixture;
 import heartbeat4j.daemon.control.status.StatusJson;
@@ -22,6 +24,8 @@ import heartbeat4j.protocol.model.resource.GroupLabels;
 import heartbeat4j.protocol.model.status.StatusDocument;
 import heartbeat4j.protocol.model.step.OwnershipReason;
 import heartbeat4j.protocol.replication.model.ReplicationView;
+import heartbeat4j.protocol.replication.model.ServerCondition;
+import heartbeat4j.protocol.replication.model.UnmetCondition;
 import heartbeat4j.protocol.replication.status.DatabaseFixture;
 import java.io.IOException;
 import java.io.InputStream;
@@ -33,6 +37,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -131,6 +136,49 @@ class EndpointsTest {
             .document();
 
     assertEquals(expected, status(OWNER));
+  }
+
+  /** A new key needs a decision whether it may be served without authentication. */
+  @Test
+  void jsonHasOnlyThePublicKeys() throws IOException, InterruptedException {
+    show(
+        new DatabaseFixture()
+            .inGroup("Db::hunter")
+            .report(BOB, ServerCondition.STREAMING, "hunter")
+            .unmet(BOB, UnmetCondition.Kind.RESTART_PENDING, "hunter", "hunter")
+            .unmet(BOB, UnmetCondition.Kind.DISK_FULL, "hunter", "free space"));
+    var server = new DirectorView.Server("192.0.2.21:80", "masq", 3, "in", "hunter", 5, "");
+    daemon.services =
+        List.of(new DirectorView.Service("192.0.2.10:80 tcp", "rr", true, "", List.of(server)));
+
+    String json = body("/status");
+
+    assertEquals("application/json", endpoints.responseFor("/status").contentType());
+    String node = "{name:%s,ping:false,state:active,standby:false,silentMillis:420,links:[]}";
+    String full = "database " + DatabaseFixture.NAME + ": the disk for the log on bob is almost full";
+    String expected =
+        """
+        {schema:1,version:'%s',cluster:web,self:bob,operational:true,settled:true,nodes:%s,
+        groups:[{name:Db,resources:[Db,'%3$s'],disabled:false,unmanaged:false,ageMillis:10800000,
+          cluster:{state:running,nodes:[alice],owners:[alice],running:[alice],local:stopped}}],
+        databases:[{name:'%3$s',group:Db,summary:'every commit is on alice and bob',
+          synchronous:true,
+          record:{version:7,confirmed:true,primary:alice,replica:bob,changedAt:1790000000},
+          members:[{node:alice,role:primary,state:running,detail:''},
+            {node:bob,role:'synchronous replica',state:streaming,detail:'',canTakeOver:true,
+              behindBytes:0}]}],
+        virtualServices:[{address:'192.0.2.10:80 tcp',up:true,
+          servers:[{address:'192.0.2.21:80',state:in,weight:3,outReason:''}]}],
+        verdict:warning,
+        problems:[{code:database_check_failed,severity:warning,subject:Db,text:'%4$s',
+          cause:'%4$s',nextStep:'free space'}]}
+        """
+            .formatted(
+                Version.text(),
+                Stream.of("alice", "bob", "carol").map(node::formatted).toList(),
+                DatabaseFixture.NAME,
+                full);
+    assertEquals(JsonParser.parseString(expected), JsonParser.parseString(json));
   }
 
   @Test
@@ -304,6 +352,7 @@ class EndpointsTest {
     }
 
     assertEquals(503, status("/"));
+    assertEquals(503, status("/status"));
     assertTrue(body("/").contains("<title>UNKNOWN"));
     assertFalse(body("/").contains("192.0.2.10"));
     assertHasLine(metrics(), "heartbeat_up 0.0");
@@ -344,6 +393,8 @@ class EndpointsTest {
     assertTrue(view.contains("GROUP_FAILED"), view);
     assertFalse(view.contains("hunter"), view);
     assertFalse(body("/").contains("hunter"));
+    assertFalse(body("/status").contains("hunter"));
+    assertTrue(body("/status").contains("\"code\":\"group_failed\""));
     assertTrue(body("/").contains("Next: fix the cause, then run <code>ha clear a&#34;b"));
     assertHasLine(metrics, "heartbeat_check_up{check=\"Db\",group=\"\"} 1.0");
     assertHasLine(metrics, "heartbeat_group_disabled{group=\"a\\\"b\\\\-2\"} 0.0");
@@ -379,6 +430,8 @@ class EndpointsTest {
     assertTrue(endpoints.responseFor("/metrics").length(true) < 150_000);
     assertTrue(body("/").contains("10000 of 10000 real servers healthy"));
     assertTrue(body("/").contains("9980 more"));
+    assertFalse(body("/status").contains("hunter"));
+    assertTrue(endpoints.responseFor("/status").length(true) < 150_000);
     assertTrue(body("/").length() < 20_000);
   }
 

@@ -10,7 +10,9 @@ import heartbeat4j.daemon.monitoring.PublicStatus.VirtualService;
 import heartbeat4j.protocol.model.Moment;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Maps a path to its response; runs on the listener's threads, never on the event loop. */
@@ -21,7 +23,7 @@ final class Endpoints {
   /** Rendered metrics are reused for this long, as long as the event loop answers. */
   static final Duration METRICS_AGE_MAX = Duration.ofSeconds(1);
 
-  /** The rendered status page and the state of the load balancer are reused for this long. */
+  /** The status page, its JSON and the state of the load balancer are reused for this long. */
   static final Duration PAGE_AGE_MAX = Duration.ofMillis(200);
 
   private static final String OWNER = "/owner/";
@@ -36,11 +38,14 @@ final class Endpoints {
   private final GroupChangeTimes changeTimes = new GroupChangeTimes();
   private final SharedSnapshot<StatusSource.NodeState, PublicStatus> status;
   private final SharedSnapshot<List<DirectorView.Service>, List<VirtualService>> services;
-
-  private Optional<Rendered> cachedMetrics = Optional.empty();
-  private Optional<Rendered> cachedPage = Optional.empty();
+  private final Map<String, Rendered> renderedByPath = new HashMap<>();
 
   private record Rendered(Moment at, boolean up, Response response) {}
+
+  private interface Renderer {
+    /** The status is absent while the event loop is stalled. */
+    Response render(Optional<PublicStatus> current) throws InterruptedException;
+  }
 
   Endpoints(StatusSource source, DurationHistogram loopDelay, TakeoverStatistics takeovers) {
     this.source = source;
@@ -71,11 +76,12 @@ final class Endpoints {
       return status.get().map(it -> replicaResponse(it, path)).orElse(STALLED);
     }
     return switch (path) {
-      case "/" -> pageResponse(status.get());
+      case "/" -> cachedResponse(path, status.get(), PAGE_AGE_MAX, this::pageResponse);
+      case "/status" -> cachedResponse(path, status.get(), PAGE_AGE_MAX, this::jsonResponse);
       case "/health" -> status.get().map(Endpoints::healthResponse).orElse(STALLED);
-      case "/metrics" -> metricsResponse(status.get());
+      case "/metrics" -> cachedResponse(path, status.get(), METRICS_AGE_MAX, this::metricsResponse);
       default ->
-          Response.text(SC_NOT_FOUND, "use /, /metrics, /health, /owner/GROUP or /replica/GROUP");
+          Response.text(SC_NOT_FOUND, "use /, /status, /metrics, /health, /owner/GROUP or /replica/GROUP");
     };
   }
 
@@ -109,54 +115,57 @@ final class Endpoints {
         : Response.text(SC_SERVICE_UNAVAILABLE, "not a replica for readers; see ha replica");
   }
 
-  private boolean isCachedResponseCurrent(Rendered last, boolean up, Duration ageMax) {
-    return last.up() == up && !source.now().hasReached(last.at().plus(ageMax));
+  /** One thread renders at a time, which bounds the heap that rendering needs. */
+  private synchronized Response cachedResponse(
+      String path, Optional<PublicStatus> current, Duration ageMax, Renderer renderer)
+      throws InterruptedException {
+    Rendered last = renderedByPath.get(path);
+    if (last != null
+        && last.up() == current.isPresent()
+        && !source.now().hasReached(last.at().plus(ageMax))) {
+      return last.response();
+    }
+    Response response = renderer.render(current);
+    renderedByPath.put(path, new Rendered(source.now(), current.isPresent(), response));
+    return response;
   }
 
-  private synchronized Response pageResponse(Optional<PublicStatus> current)
-      throws InterruptedException {
-    if (cachedPage.isPresent()
-        && isCachedResponseCurrent(cachedPage.get(), current.isPresent(), PAGE_AGE_MAX)) {
-      return cachedPage.get().response();
-    }
+  private Response pageResponse(Optional<PublicStatus> current) throws InterruptedException {
     String html =
         current.isPresent()
             ? StatusPage.render(current.get(), services.get(), moves.get(current.get()))
             : StatusPage.renderUnknown();
-    Response response =
-        Response.gzipped(
-            current.isPresent() ? SC_OK : SC_SERVICE_UNAVAILABLE,
-            StatusPage.CONTENT_TYPE,
-            out -> out.write(html.getBytes(StandardCharsets.UTF_8)));
-    cachedPage = Optional.of(new Rendered(source.now(), current.isPresent(), response));
-    return response;
+    return Response.gzipped(
+        current.isPresent() ? SC_OK : SC_SERVICE_UNAVAILABLE,
+        StatusPage.CONTENT_TYPE,
+        out -> out.write(html.getBytes(StandardCharsets.UTF_8)));
   }
 
-  /** One thread renders at a time, which bounds the heap that rendering needs. */
-  private synchronized Response metricsResponse(Optional<PublicStatus> current)
-      throws InterruptedException {
-    Optional<Rendered> recent =
-        cachedMetrics.filter(
-            it -> isCachedResponseCurrent(it, current.isPresent(), METRICS_AGE_MAX));
-    if (recent.isPresent()) {
-      return recent.get().response();
+  private Response jsonResponse(Optional<PublicStatus> current) throws InterruptedException {
+    if (current.isEmpty()) {
+      return STALLED;
     }
+    String json = PublicStatusJson.render(current.get(), services.get()) + "\n";
+    return Response.gzipped(
+        SC_OK,
+        PublicStatusJson.CONTENT_TYPE,
+        out -> out.write(json.getBytes(StandardCharsets.UTF_8)));
+  }
+
+  private Response metricsResponse(Optional<PublicStatus> current) throws InterruptedException {
     Optional<List<VirtualService>> virtualServices = services.get();
-    Response response =
-        Response.gzipped(
-            SC_OK,
-            MetricWriter.CONTENT_TYPE,
-            out -> {
-              Metrics metrics = new Metrics(out);
-              metrics.writeDaemon(current.isPresent(), loopDelay);
-              metrics.writeTakeovers(takeovers);
-              if (current.isPresent()) {
-                metrics.writeCluster(current.get());
-                metrics.writeGroupChanges(changeTimes.update(current.get()));
-              }
-              metrics.writeDirector(virtualServices);
-            });
-    cachedMetrics = Optional.of(new Rendered(source.now(), current.isPresent(), response));
-    return response;
+    return Response.gzipped(
+        SC_OK,
+        MetricWriter.CONTENT_TYPE,
+        out -> {
+          Metrics metrics = new Metrics(out);
+          metrics.writeDaemon(current.isPresent(), loopDelay);
+          metrics.writeTakeovers(takeovers);
+          if (current.isPresent()) {
+            metrics.writeCluster(current.get());
+            metrics.writeGroupChanges(changeTimes.update(current.get()));
+          }
+          metrics.writeDirector(virtualServices);
+        });
   }
 }

@@ -44,6 +44,14 @@ public final class StatusJson {
     return json.toString();
   }
 
+  /** Writes a record that holds redacted parts of a status, with the keys that they have there. */
+  public static String writeRedacted(Record parts) {
+    JsonObject json = StatusBinding.toJson(parts).getAsJsonObject();
+    // An empty list would claim that there are no notes.
+    objects(json, "databases").forEach(it -> it.remove("notes"));
+    return json.toString();
+  }
+
   /** The output of {@code ha replica --json}, whose keys mean the same as in a whole status. */
   public static String writeDatabases(List<DatabaseStatus> databases, StatusProblems problems) {
     JsonObject json = new JsonObject();
