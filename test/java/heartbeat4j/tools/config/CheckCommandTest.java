@@ -23,6 +23,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
@@ -214,8 +215,23 @@ class CheckCommandTest {
     assertEquals("ha.cf", problem.get("file").getAsString());
     assertEquals(5, problem.get("line").getAsInt());
     assertEquals("warning", problem.get("severity").getAsString());
+    assertEquals("configuration_warning", problem.get("code").getAsString());
     assertEquals(30000, object.get("deadtime_ms").getAsInt());
     assertFalse(out.toString().contains(SECRET));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"deadtme 10, configuration_invalid", "'', configuration_unsafe"})
+  void codeTellsWhetherADaemonWouldStillStart(String directive, String code) throws IOException {
+    write(HA_CF + directive + "\n");
+    Files.setPosixFilePermissions(
+        directory.resolve("resource.d/web"), PosixFilePermissions.fromString("rwxrwxrwx"));
+
+    assertEquals(5, check("--node", "bob", "--json"));
+
+    JsonObject object = JsonParser.parseString(out.toString()).getAsJsonObject();
+    JsonObject problem = object.getAsJsonArray("problems").get(0).getAsJsonObject();
+    assertEquals(code, problem.get("code").getAsString());
   }
 
   @Test

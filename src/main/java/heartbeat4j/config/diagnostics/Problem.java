@@ -3,6 +3,9 @@ package heartbeat4j.config.diagnostics;
 import static heartbeat4j.protocol.model.Invariants.check;
 
 import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -13,7 +16,13 @@ import java.util.Optional;
  * @param newSetting the setting that Heartbeat 3 would refuse, if that is the problem
  */
 public record Problem(
-    String file, int line, int column, Severity severity, String text, Optional<String> newSetting)
+    Code code,
+    String file,
+    int line,
+    int column,
+    Severity severity,
+    String text,
+    Optional<String> newSetting)
     implements Comparable<Problem> {
   private static final Comparator<Problem> ORDER =
       Comparator.comparing(Problem::file)
@@ -22,17 +31,51 @@ public record Problem(
           .thenComparing(Problem::severity)
           .thenComparing(Problem::text);
 
+  /** The class of a problem. Scripts match the names: add, but never rename. */
+  public enum Code {
+    CONFIGURATION_INVALID,
+    CONFIGURATION_WARNING,
+    CONFIGURATION_NOTE,
+    CONFIGURATION_UNSAFE,
+    FILE_UNREADABLE,
+    STATE_UNWRITABLE;
+
+    /** The code of a problem that has no more specific one. */
+    static Code of(Severity severity) {
+      return switch (severity) {
+        case ERROR -> CONFIGURATION_INVALID;
+        case WARNING -> CONFIGURATION_WARNING;
+        case NOTE -> CONFIGURATION_NOTE;
+      };
+    }
+  }
+
   public Problem {
     check(line >= 0 && column >= 0, "line %d, column %d", line, column);
     check(!text.isEmpty(), "problem without text");
   }
 
   public Problem(String file, int line, Severity severity, String text) {
-    this(file, line, 0, severity, text, Optional.empty());
+    this(Code.of(severity), file, line, severity, text);
+  }
+
+  public Problem(Code code, String file, int line, Severity severity, String text) {
+    this(code, file, line, 0, severity, text, Optional.empty());
   }
 
   public Problem withText(String other) {
-    return new Problem(file, line, column, severity, other, newSetting);
+    return new Problem(code, file, line, column, severity, other, newSetting);
+  }
+
+  /** The keys and values in the JSON of every command. */
+  public Map<String, Object> jsonValues() {
+    Map<String, Object> values = new LinkedHashMap<>();
+    values.put("code", code.name().toLowerCase(Locale.ROOT));
+    values.put("file", file);
+    values.put("line", line);
+    values.put("severity", severity.word());
+    values.put("text", text);
+    return values;
   }
 
   @Override

@@ -111,8 +111,9 @@ public final class Problems {
     if (error) {
       filesWithErrors.add(place.file());
     }
+    Problem.Code code = Problem.Code.of(severity);
     Problem problem =
-        new Problem(place.file(), place.line(), place.column(), severity, text, newSetting);
+        new Problem(code, place.file(), place.line(), place.column(), severity, text, newSetting);
     Set<Problem> kept = error ? errors : remarks;
     if (kept.contains(problem)) {
       return;

@@ -17,7 +17,9 @@ public record Hazard(Problem error, Predicate<Policy> isPresentIn) {
   public static Hazard report(Problems.Place place, String text, Predicate<Policy> isPresentIn) {
     place.warn("%s", text);
     String masked = place.problems().mask().apply(place.file(), place.line(), text);
-    return new Hazard(new Problem(place.file(), place.line(), Severity.ERROR, masked), isPresentIn);
+    Problem.Code code = Problem.Code.CONFIGURATION_UNSAFE;
+    return new Hazard(
+        new Problem(code, place.file(), place.line(), Severity.ERROR, masked), isPresentIn);
   }
 
   public Problem warning() {

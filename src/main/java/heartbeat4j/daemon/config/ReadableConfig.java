@@ -51,6 +51,7 @@ public record ReadableConfig(
 
   static Problem unreadableFileWarning(String file) {
     return new Problem(
+        Problem.Code.FILE_UNREADABLE,
         ConfigText.printable(file),
         0,
         Severity.WARNING,

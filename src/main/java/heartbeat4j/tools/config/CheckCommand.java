@@ -156,7 +156,8 @@ public final class CheckCommand implements Callable<Integer> {
   private static Optional<Problem> unwritableDirectoryWarning(ConfigResult.Accepted files) {
     return WriteProbe.unwritableReason(RuntimePaths.of(System.getenv()), files.configuration())
         .map(reason -> "heartbeat would not start: " + reason)
-        .map(text -> new Problem("this host", 0, Severity.WARNING, text));
+        .map(text ->
+            new Problem(Problem.Code.STATE_UNWRITABLE, "this host", 0, Severity.WARNING, text));
   }
 
   /** The status of the running daemon, if there is one. */
@@ -287,7 +288,7 @@ public final class CheckCommand implements Callable<Integer> {
     Map<String, Object> object = new LinkedHashMap<>();
     object.put(
         "valid", files.result().isPresent() && countBySeverity(problems, Severity.ERROR) == 0);
-    object.put("problems", problems.stream().map(CheckCommand::toJson).toList());
+    object.put("problems", problems.stream().map(Problem::jsonValues).toList());
     if (!files.unreadable().isEmpty()) {
       object.put("unreadable", files.unreadable());
     }
@@ -307,17 +308,8 @@ public final class CheckCommand implements Callable<Integer> {
     object.put("file", balancer.file().toString());
     object.put("used", balancer.used());
     object.put("valid", balancer.valid());
-    object.put("problems", balancer.problems().stream().map(CheckCommand::toJson).toList());
+    object.put("problems", balancer.problems().stream().map(Problem::jsonValues).toList());
     object.put("meaning", balancer.description());
-    return object;
-  }
-
-  private static Map<String, Object> toJson(Problem problem) {
-    Map<String, Object> object = new LinkedHashMap<>();
-    object.put("file", problem.file());
-    object.put("line", problem.line());
-    object.put("severity", problem.severity().word());
-    object.put("text", problem.text());
     return object;
   }
 

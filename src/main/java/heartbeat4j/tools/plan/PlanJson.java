@@ -1,5 +1,6 @@
 package heartbeat4j.tools.plan;
 
+import com.google.gson.Gson;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -34,7 +35,7 @@ final class PlanJson {
       boolean planned, List<Problem> problems, List<String> needsRestart) {
     JsonObject json = new JsonObject();
     json.addProperty("planned", planned);
-    json.add("problems", toJsonArray(problems, PlanJson::problemToJson));
+    json.add("problems", new Gson().toJsonTree(problems.stream().map(Problem::jsonValues).toList()));
     json.add("needsRestart", toJsonArray(needsRestart, JsonPrimitive::new));
     return json;
   }
@@ -66,16 +67,6 @@ final class PlanJson {
     outcome.to().ifPresent(it -> json.addProperty("to", it.text()));
     outcome.alternative().ifPresent(it -> json.addProperty("alternative", it.text()));
     json.addProperty("reason", outcome.reason());
-    return json;
-  }
-
-  /** Formats a problem with the same keys as {@code ha check --json}. */
-  private static JsonObject problemToJson(Problem problem) {
-    JsonObject json = new JsonObject();
-    json.addProperty("file", problem.file());
-    json.addProperty("line", problem.line());
-    json.addProperty("severity", problem.severity().word());
-    json.addProperty("text", problem.text());
     return json;
   }
 

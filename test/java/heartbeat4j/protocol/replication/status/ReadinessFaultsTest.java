@@ -6,8 +6,11 @@ import static heartbeat4j.protocol.replication.status.DatabaseFixture.CAROL;
 import static heartbeat4j.protocol.replication.status.DatabaseFixture.NAME;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.daemon.control.status.StatusJson;
+import heartbeat4j.daemon.control.status.StatusSchema;
 import heartbeat4j.protocol.model.NextStep;
 import heartbeat4j.protocol.model.status.DatabaseStatus.Note;
 import heartbeat4j.protocol.model.status.StatusProblem;
@@ -15,12 +18,17 @@ import heartbeat4j.protocol.model.status.StatusProblem.Code;
 import heartbeat4j.protocol.replication.model.ServerCondition;
 import heartbeat4j.protocol.replication.model.ServerReadiness;
 import heartbeat4j.protocol.replication.model.ServerReadiness.Aspect;
+import heartbeat4j.protocol.replication.model.SlotStatus;
 import heartbeat4j.protocol.replication.model.UnmetCondition;
 import heartbeat4j.protocol.replication.model.UnmetCondition.Kind;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** How the status words the unmet conditions and the differences of the data nodes. */
@@ -118,6 +126,40 @@ class ReadinessFaultsTest {
             "the server on bob needs a restart for changed settings (shared_buffers)"),
         cluster.document().databases().getFirst().notes().stream().map(Note::text).toList());
     assertEquals(List.of(), cluster.document().databases().getFirst().redacted("").notes());
+  }
+
+  @Test
+  void everyNoteHasACodeThatTheSchemaAndTheManualList() throws IOException {
+    Stream.of(Kind.values())
+        .filter(it -> !it.isWarning())
+        .forEach(it -> cluster.unmet(BOB, it, "", new NextStep("run", "ha replica")));
+    cluster
+        .checksum(ALICE, ServerReadiness.Aspect.SETTINGS, 1)
+        .checksum(BOB, ServerReadiness.Aspect.SETTINGS, 2)
+        .slots(ALICE, new SlotStatus(List.of(), 1, List.of()));
+    String manual = Files.readString(Path.of("src/site/markdown/problem-codes.md"));
+
+    List<Note> notes = cluster.document().databases().getFirst().notes();
+
+    assertEquals(
+        manual.split("## Notes of a database", 2)[1]
+            .lines()
+            .filter(it -> it.startsWith("| `"))
+            .map(it -> it.split("`", 3)[1])
+            .toList(),
+        notes.stream().map(it -> it.code().orElseThrow()).sorted().toList());
+    StatusSchema.assertValid(StatusJson.write(cluster.document()));
+  }
+
+  @Test
+  void noteOfTheReleasedDaemonIsReadWithoutACode() {
+    cluster.unmet(BOB, Kind.RESTART_PENDING, "", "restart it");
+    String json = StatusJson.write(cluster.document()).replace("\"code\":\"restart_pending\",", "");
+
+    var read = assertInstanceOf(StatusJson.Read.Valid.class, StatusJson.read(json));
+
+    assertEquals(
+        Optional.empty(), read.document().databases().getFirst().notes().getFirst().code());
   }
 
   @Test

@@ -40,8 +40,16 @@ public record DatabaseStatus(
     notes = List.copyOf(notes);
   }
 
-  /** Something that the operator should know, but that does not affect the verdict. */
-  public record Note(String text, NextStep remedy) {}
+  /**
+   * Something that the operator should know, but that does not affect the verdict.
+   *
+   * @param code scripts match it: add, but never rename. A daemon of release 4.5.0 reports none.
+   */
+  public record Note(Optional<String> code, String text, NextStep remedy) {
+    public static Note of(String code, String text, NextStep remedy) {
+      return new Note(Optional.of(code), text, remedy);
+    }
+  }
 
   /**
    * The nodes that the replication record names.

@@ -2,6 +2,7 @@ package heartbeat4j.protocol.replication.model;
 
 import heartbeat4j.protocol.model.NextStep;
 import heartbeat4j.protocol.model.NodeName;
+import java.util.Locale;
 
 /**
  * Something that a takeover or its clients need, and that a data node lacks.
@@ -26,7 +27,7 @@ public record UnmetCondition(Kind kind, String cause, NextStep remedy) {
     START
   }
 
-  /** The names are sent to the other members: add, but never rename. */
+  /** The names are sent to the other members, and are the codes of notes: never rename one. */
   public enum Kind {
     RESTART_PENDING(Impact.NOTE, "the server on %s needs a restart for changed settings"),
     /** The status hides it, or makes it a warning, depending on the other nodes. */
@@ -95,6 +96,11 @@ public record UnmetCondition(Kind kind, String cause, NextStep remedy) {
 
     public boolean isWarning() {
       return impact != Impact.NOTE;
+    }
+
+    /** The code of a note in JSON. */
+    public String id() {
+      return name().toLowerCase(Locale.ROOT);
     }
 
     /** A clause that may be served without authentication. */

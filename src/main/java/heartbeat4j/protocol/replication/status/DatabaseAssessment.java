@@ -61,7 +61,8 @@ public final class DatabaseAssessment {
     List<DatabaseStatus.Note> notes = new ArrayList<>(new ReadinessFaults(facts).findNotes());
     if (slots.omittedReaders() > 0) {
       notes.add(
-          new DatabaseStatus.Note(
+          DatabaseStatus.Note.of(
+              "readers_omitted",
               slots.omittedReaders() + " readers that are less far behind are not listed",
               new NextStep("see pg_replication_slots and pg_stat_replication on the primary")));
     }

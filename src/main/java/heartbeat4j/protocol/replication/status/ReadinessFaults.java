@@ -62,12 +62,13 @@ record ReadinessFaults(DatabaseFacts facts) {
               .sorted()
               .collect(joining(", "));
       String text = "the settings of the data nodes differ" + (names.isEmpty() ? "" : " in ");
-      notes.add(new DatabaseStatus.Note(text + names, adviseApply("")));
+      notes.add(DatabaseStatus.Note.of("settings_differ", text + names, adviseApply("")));
     }
     for (NodeName node : facts.view().settings().dataNodes()) {
       facts.readinessOf(node).unmet().stream()
           .filter(it -> !it.kind().isWarning() && !isMarker(it))
-          .forEach(it -> notes.add(new DatabaseStatus.Note(it.describe(node), it.remedy())));
+          .forEach(it ->
+              notes.add(DatabaseStatus.Note.of(it.kind().id(), it.describe(node), it.remedy())));
     }
     return notes;
   }
