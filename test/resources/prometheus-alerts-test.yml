@@ -89,3 +89,62 @@ tests:
         expr: count by (alertname, node) (ALERTS{alertstate="firing"})
         exp_samples:
           - {labels: '{alertname="HeartbeatNodeShutDown",node="bob"}', value: 1}
+
+  - name: a lasting lag alerts once, unless the replica is read-only
+    interval: 4m
+    input_series:
+      - series: 'heartbeat_database_lag_seconds{job="c",instance="a",database="db",node="bob"}'
+        values: 90x3
+      - series: 'heartbeat_database_lag_seconds{job="c",instance="b",database="db",node="bob"}'
+        values: 91x3
+      - series: 'heartbeat_database_readonly{job="c",instance="a",database="db",node="bob"}'
+        values: 0x3
+      - series: 'heartbeat_database_lag_seconds{job="c",instance="a",database="db",node="delayed"}'
+        values: 3600x3
+      - series: 'heartbeat_database_readonly{job="c",instance="a",database="db",node="delayed"}'
+        values: 1x3
+      - series: 'heartbeat_database_lag_seconds{job="c",instance="a",database="db",node="burst"}'
+        values: 90 0 90 90
+      - series: 'heartbeat_database_lag_seconds{job="d",database="db",node="a",exported_node="carol"}'
+        values: 90x3
+      - series: 'heartbeat_database_lag_seconds{job="d",database="db",node="a",exported_node="delayed"}'
+        values: 3600x3
+      - series: 'heartbeat_database_readonly{job="d",database="db",node="a",exported_node="delayed"}'
+        values: 1x3
+    promql_expr_test:
+      - eval_time: 12m
+        expr: count by (alertname, job, node) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - {labels: '{alertname="HeartbeatReplicaLagging",job="c",node="bob"}', value: 1}
+          - {labels: '{alertname="HeartbeatReplicaLagging",job="d",node="carol"}', value: 1}
+
+  - name: an archiver alerts if it fails or is too slow, but not if it is busy
+    interval: 4m
+    input_series:
+      - series: 'heartbeat_database_archive_backlog_files{instance="failing"}'
+        values: 1x6
+      - series: 'heartbeat_database_archive_backlog_files{instance="slow"}'
+        values: 150 140 170 160 190 180 210
+      - series: 'heartbeat_database_archive_backlog_files{instance="busy"}'
+        values: 3 1 4 2 5 1 2
+      - series: 'heartbeat_database_archive_backlog_files{instance="idle"}'
+        values: 0x6
+    promql_expr_test:
+      - eval_time: 24m
+        expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - {labels: '{alertname="HeartbeatArchiveBacklog",instance="failing"}', value: 1}
+          - {labels: '{alertname="HeartbeatArchiveBacklog",instance="slow"}', value: 1}
+
+  - name: a pending restart alerts after an hour
+    interval: 4m
+    input_series:
+      - series: 'heartbeat_database_restart_pending{instance="forgotten"}'
+        values: 1x16
+      - series: 'heartbeat_database_restart_pending{instance="recent"}'
+        values: 0x8 1x7
+    promql_expr_test:
+      - eval_time: 64m
+        expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - {labels: '{alertname="HeartbeatRestartPending",instance="forgotten"}', value: 1}

@@ -118,6 +118,42 @@ groups:
           summary: "{{ $labels.instance }} reports the problem {{ $labels.code }}"
           description: ha status on that node names the object and the next step.
 
+      - alert: HeartbeatReplicaLagging
+        # A replica in the option readonly may be delayed on purpose.
+        expr: >-
+          max by (job, database, node) (
+            label_replace(heartbeat_database_lag_seconds unless heartbeat_database_readonly == 1,
+              "node", "$1", "exported_node", "(.+)")
+          ) > 60
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The replica of {{ $labels.database }} on {{ $labels.node }} is over a minute behind"
+          description: Run ha replica, and check the load, the disks and the network of that node.
+
+      - alert: HeartbeatArchiveBacklog
+        # An archiver that fails never shrinks its backlog, and one that is too slow lets it grow.
+        expr: >-
+          (heartbeat_database_archive_backlog_files > 0
+            unless resets(heartbeat_database_archive_backlog_files[10m]) > 0)
+          or heartbeat_database_archive_backlog_files > 100
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "WAL files of {{ $labels.database }} on {{ $labels.instance }} wait for the archive"
+          description: Look for errors of archive_command in the log of PostgreSQL on that node.
+
+      - alert: HeartbeatRestartPending
+        expr: heartbeat_database_restart_pending == 1
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: "The server of {{ $labels.database }} on {{ $labels.instance }} needs a restart"
+          description: ha replica names the changed settings and the next step.
+
       - alert: HeartbeatRealServerDown
         expr: min by (job, virtual, server) (heartbeat_director_server_up) == 0
         for: 2m

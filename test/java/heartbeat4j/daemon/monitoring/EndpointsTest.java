@@ -1,6 +1,7 @@
 package heartbeat4j.daemon.monitoring;
 
 import static heartbeat4j.protocol.replication.status.DatabaseFixture.BOB;
+import static heartbeat4j.protocol.replication.status.DatabaseFixture.CAROL;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -14,6 +15,7 @@ import heartbeat4j.daemon.control.Version;
 import heartbeat4j.daemon.control.status.StatusEditor;
 import heartbeat4j.daemon.control.status.StatusFixture;
 import heartbeat4j.daemon.control.status.StatusJson;
+import heartbeat4j.daemon.control.status.StatusSchema;
 import heartbeat4j.daemon.history.EventKind;
 import heartbeat4j.daemon.history.Failover;
 import heartbeat4j.daemon.history.HistoryEvent;
@@ -30,12 +32,16 @@ import heartbeat4j.protocol.replication.status.DatabaseFixture;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -45,6 +51,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class EndpointsTest {
   private static final String OWNER = "/owner/192.0.2.10";
   private static final String REPLICA = "/replica/192.0.2.10";
+  private static final String DATABASE = "{database=\"" + DatabaseFixture.NAME + "\"";
 
   private final FakeDaemon daemon = new FakeDaemon();
   private final DurationHistogram delays = new DurationHistogram(0.001, 1);
@@ -166,7 +173,7 @@ class EndpointsTest {
           record:{version:7,confirmed:true,primary:alice,replica:bob,changedAt:1790000000},
           members:[{node:alice,role:primary,state:running,detail:''},
             {node:bob,role:'synchronous replica',state:streaming,detail:'',canTakeOver:true,
-              behindBytes:0}]}],
+              behindBytes:0,behindMillis:0}]}],
         virtualServices:[{address:'192.0.2.10:80 tcp',up:true,
           servers:[{address:'192.0.2.21:80',state:in,weight:3,outReason:''}]}],
         verdict:warning,
@@ -194,6 +201,70 @@ class EndpointsTest {
     assertHasLine(
         metrics, "heartbeat_database_role" + database + "node=\"bob\",role=\"primary\"} 0.0");
     assertHasLine(metrics, "heartbeat_database_lag_bytes" + database + "node=\"bob\"} 4096.0");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"4096, 90500, 90.5", "0, 90500, 0.0", "0, , 0.0"})
+  void lagInSecondsIsThatOfThePrimaryUntilTheReplicaHasCaughtUp(
+      long bytes, Long millis, String expected) throws IOException, InterruptedException {
+    DatabaseFixture database = new DatabaseFixture();
+    show(millis == null ? database.lagging(bytes) : database.lagging(bytes, millis));
+
+    assertEquals(
+        List.of(DATABASE + ",node=\"bob\"} " + expected), databaseSeries("lag_seconds"));
+  }
+
+  @Test
+  void unknownValuesOfADatabaseAreAbsent() throws IOException, InterruptedException {
+    show(new DatabaseFixture().lagging(4096));
+
+    assertEquals(List.of(), databaseSeries("lag_seconds"));
+    assertEquals(List.of(), databaseSeries("archive_backlog_files"));
+    assertEquals(List.of(), databaseSeries("restart_pending"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"bob, 1.0", "alice, 0.0"})
+  void backlogAndPendingRestartAreThoseOfTheLocalServer(String pending, String expected)
+      throws IOException, InterruptedException {
+    show(
+        new DatabaseFixture()
+            .checked(3)
+            .unmet(NodeName.of(pending), UnmetCondition.Kind.RESTART_PENDING, "", "restart it"));
+
+    assertEquals(List.of(DATABASE + "} 3.0"), databaseSeries("archive_backlog_files"));
+    assertEquals(List.of(DATABASE + "} " + expected), databaseSeries("restart_pending"));
+  }
+
+  @Test
+  void readOnlyReplicaIsMarkedWithTheLabelsOfItsLag() throws IOException, InterruptedException {
+    show(new DatabaseFixture().withThirdDataNode().readOnly(CAROL).lagging(1, 1000));
+
+    assertTrue(databaseSeries("lag_seconds").contains(DATABASE + ",node=\"carol\"} 1.0"));
+    assertTrue(databaseSeries("readonly").contains(DATABASE + ",node=\"carol\"} 1.0"));
+    assertTrue(databaseSeries("readonly").contains(DATABASE + ",node=\"bob\"} 0.0"));
+    StatusSchema.assertValid(StatusJson.write(daemon.document));
+  }
+
+  @Test
+  void alertRulesUseOnlyExistingMetricsOfADatabase() throws IOException, InterruptedException {
+    show(new DatabaseFixture().checked(0));
+    String rules = Files.readString(Path.of("src/main/monitoring/prometheus-alerts.yml"));
+
+    for (MatchResult name :
+        Pattern.compile("heartbeat_database_(\\w+)").matcher(rules).results().toList()) {
+      assertFalse(databaseSeries(name.group(1)).isEmpty(), name.group());
+    }
+  }
+
+  /** The labels and the value of each series. */
+  private List<String> databaseSeries(String suffix) throws IOException, InterruptedException {
+    String name = "heartbeat_database_" + suffix;
+    return metrics()
+        .lines()
+        .filter(it -> it.startsWith(name + "{"))
+        .map(it -> it.substring(name.length()))
+        .toList();
   }
 
   @ParameterizedTest

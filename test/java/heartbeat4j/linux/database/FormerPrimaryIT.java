@@ -23,6 +23,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongPredicate;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -138,6 +139,8 @@ class FormerPrimaryIT extends ServerPair {
       alice.sql("INSERT INTO rows VALUES (1)");
       segments.add(alice.sql("SELECT pg_walfile_name(pg_switch_wal())"));
     }
+    awaitUnarchivedFiles(alice, it -> it >= segments.size());
+    awaitUnarchivedFiles(bob, it -> it == 0);
     ClusterProcesses.Entry postmaster = Postmaster.find(alice.cluster()).orElseThrow().process();
 
     alice.done(new DriverOperation.Stop());
@@ -148,6 +151,7 @@ class FormerPrimaryIT extends ServerPair {
     bob.promote();
     alice.follow(bob);
     assertFalse(postmaster.isAlive());
+    awaitUnarchivedFiles(alice, it -> it >= segments.size());
 
     Files.delete(archive.resolve("down"));
 
@@ -157,6 +161,13 @@ class FormerPrimaryIT extends ServerPair {
           -1,
           Files.mismatch(archive.resolve(segment), bob.cluster().walDirectory().resolve(segment)));
     }
+    awaitUnarchivedFiles(alice, it -> it == 0);
+  }
+
+  private static void awaitUnarchivedFiles(PostgresqlNode node, LongPredicate expected)
+      throws IOException {
+    node.driver.recheck(() -> {});
+    node.await(it -> it.readiness().unarchivedFiles().stream().anyMatch(expected));
   }
 
   /** A server that still listens would leave clients without an answer when its address moves. */

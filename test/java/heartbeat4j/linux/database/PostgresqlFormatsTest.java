@@ -38,6 +38,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -373,7 +374,7 @@ class PostgresqlFormatsTest {
             3,
             731,
             0,
-            List.of(new DatabaseState.Session(BOB, false, true, 0x30, 0x20, 0)),
+            List.of(new DatabaseState.Session(BOB, false, true, 0x30, 0x20, 0, OptionalLong.empty())),
             Optional.empty()),
         primary);
   }
@@ -398,7 +399,7 @@ class PostgresqlFormatsTest {
                 "server|f|0/40|16777216 8192|f|||3|731:731:|on|\"bob\"|||731|latest|2027-01-04"
                     + " 10:00:00+00|f"));
     for (String sender : senders) {
-      lines.add("sender|" + sender);
+      lines.add("sender|" + sender + "|");
     }
     lines.add("7|1|0/40|postgres");
     return ServerSample.parse(lines.stream().map(it -> List.of(it.split("\\|", -1))).toList())

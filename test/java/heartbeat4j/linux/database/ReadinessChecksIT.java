@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -79,6 +80,8 @@ class ReadinessChecksIT extends ServerPair {
                 .map(it -> it.kind() + " " + it.cause())
                 .toList()
                 .equals(List.of("RESTART_PENDING shared_buffers")));
+    assertEquals(Optional.of(true), bob.inspect().readiness().isRestartPending());
+    alice.await(it -> it.readiness().isRestartPending().equals(Optional.of(false)));
 
     Files.writeString(rulesOf(bob), "host all all 10.0.0.0/8 md55\n", StandardOpenOption.APPEND);
     assertContains("md55", awaitUnmet(bob, UnmetCondition.Kind.RESTART_WOULD_FAIL).cause());
@@ -342,6 +345,8 @@ class ReadinessChecksIT extends ServerPair {
     assertContains(
         "pg_wal_replay_resume()",
         awaitUnmet(bob, UnmetCondition.Kind.REPLAY_STALLED).remedy().text());
+    alice.await(it ->
+        it.primary().orElseThrow().sessions().getFirst().lagMillis().orElse(0) >= 5000);
     bob.sql("SELECT pg_wal_replay_resume()");
     awaitReady(bob);
   }

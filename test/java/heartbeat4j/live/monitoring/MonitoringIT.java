@@ -173,8 +173,9 @@ class MonitoringIT {
     host.run("sh", "-c", "promtool check metrics </var/lib/heartbeat/scraped").mustSucceed();
     assertTrue(metrics.contains("heartbeat_check_up{check=\"Db\",group=\"Db\"} 1"), metrics);
     assertFalse(metrics.contains(PASSWORD), metrics);
+    // This cluster has no database; EndpointsTest checks those names.
     List<String> unknown =
-        Pattern.compile("heartbeat_\\w+")
+        Pattern.compile("heartbeat_(?!database_)\\w+")
             .matcher(Files.readString(LabPrometheus.RULES))
             .results()
             .map(MatchResult::group)

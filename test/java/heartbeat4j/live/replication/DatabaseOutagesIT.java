@@ -39,6 +39,10 @@ class DatabaseOutagesIT extends SharedDatabaseLab {
     assertOutput(cluster.carol, "ha replica --json", 0, "\"synchronous replica\"", "\"streaming\"");
     assertOutput(cluster.carol, METRICS, 0, "heartbeat_database_lag_bytes{");
     assertOutput(cluster.carol, METRICS + " | grep _synchronous{", 0, "} 1");
+    awaitOutput(cluster.carol, METRICS + " | grep _lag_seconds{", replica + "\"} 0.0");
+    awaitOutput(primary(), METRICS + " | grep _restart_pending{", "} 0.0");
+    awaitOutput(primary(), METRICS + " | grep _archive_backlog_files{", "} 0.0");
+    assertOutput(cluster.carol, "curl -sf http://127.0.0.1:9694/status", 0, "\"streaming\"");
     assertOutput(replica(), "ha replica copy --yes", 1, "its data is not replaced");
     assertOutput(replica(), "ha replica accept-loss --yes", 1, "no commit needs to be given up");
     assertOutput(cluster.carol, "ha replica copy --yes", 1, "carol keeps no data");

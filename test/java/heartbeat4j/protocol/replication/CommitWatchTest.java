@@ -10,6 +10,7 @@ import heartbeat4j.protocol.replication.model.Requirement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 class CommitWatchTest {
@@ -87,7 +88,7 @@ class CommitWatchTest {
   }
 
   private void observeCommits(int second, int waiting, long lastCommit, long logEnd, long flushed) {
-    var session = new DatabaseState.Session(BOB, true, true, flushed, flushed, flushed);
+    var session = new DatabaseState.Session(BOB, true, true, flushed, flushed, flushed, OptionalLong.empty());
     watch.record(
         new Moment(0).plus(Duration.ofSeconds(second)),
         new DatabaseState.Primary(
@@ -102,7 +103,7 @@ class CommitWatchTest {
   }
 
   private void observe(int second, long oldestWaiting, long flushed, long replayed) {
-    var session = new DatabaseState.Session(BOB, true, true, flushed, flushed, replayed);
+    var session = new DatabaseState.Session(BOB, true, true, flushed, flushed, replayed, OptionalLong.empty());
     watch.record(
         new Moment(0).plus(Duration.ofSeconds(second)),
         new DatabaseState.Primary(

@@ -5,6 +5,7 @@ import static heartbeat4j.sim.world.Time.MILLISECOND;
 import heartbeat4j.protocol.replication.model.DatabaseState;
 import heartbeat4j.protocol.replication.model.Requirement;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * A replication connection, with the primary's WAL sender and the replica's WAL receiver. Like
@@ -76,7 +77,7 @@ final class WalStream {
 
   DatabaseState.Session session() {
     return new DatabaseState.Session(
-        replica.name(), caughtUp, isSynchronous(), sent, confirmed, replayed);
+        replica.name(), caughtUp, isSynchronous(), sent, confirmed, replayed, OptionalLong.empty());
   }
 
   private boolean isSynchronous() {

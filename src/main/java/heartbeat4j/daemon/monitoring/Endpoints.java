@@ -110,7 +110,9 @@ final class Endpoints {
       return Response.text(SC_NOT_FOUND, "no such group with a replicated database");
     }
     boolean member = status.operational() && status.quorate().orElse(true);
-    return (member && databases.stream().allMatch(it -> status.readable().contains(it.name())))
+    List<String> readable =
+        status.servers().stream().filter(it -> it.readable()).map(it -> it.database()).toList();
+    return (member && databases.stream().allMatch(it -> readable.contains(it.name())))
         ? Response.text(SC_OK, "replica")
         : Response.text(SC_SERVICE_UNAVAILABLE, "not a replica for readers; see ha replica");
   }

@@ -2,6 +2,7 @@ package heartbeat4j.daemon.monitoring;
 
 import heartbeat4j.daemon.control.Version;
 import heartbeat4j.daemon.monitoring.MetricWriter.Sample;
+import heartbeat4j.daemon.monitoring.PublicStatus.DatabaseServer;
 import heartbeat4j.daemon.monitoring.PublicStatus.Node;
 import heartbeat4j.daemon.monitoring.PublicStatus.RealServer;
 import heartbeat4j.daemon.monitoring.PublicStatus.ResourceGroup;
@@ -21,7 +22,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.DoubleStream;
 import java.util.stream.Stream;
 
 /** Defines the metrics. Alert rules and dashboards depend on them: add, but never rename. */
@@ -87,6 +90,7 @@ final class Metrics {
     writeNodes(status.nodes());
     writeGroups(status);
     writeDatabases(status.databases());
+    writeDatabaseServers(status.servers());
     writePackets(status);
   }
 
@@ -198,7 +202,15 @@ final class Metrics {
     out.writeGauge(
         "database_lag_bytes",
         "The log that the replica has not replayed; absent while that is unknown.",
-        databases.stream().flatMap(Metrics::lagSamples));
+        memberSamples(databases, it -> it.behindBytes().stream().asDoubleStream()));
+    out.writeGauge(
+        "database_lag_seconds",
+        "The delay of the replica's replay; absent while that is unknown.",
+        memberSamples(databases, it -> it.behindMillis().stream().mapToDouble(ms -> ms / 1000.0)));
+    out.writeGauge(
+        "database_readonly",
+        "1 if the node is a replica in the option readonly, which may be delayed on purpose.",
+        memberSamples(databases, it -> DoubleStream.of(it.readOnly() ? 1 : 0)));
   }
 
   private static Stream<Sample> roleSamples(DatabaseStatus database) {
@@ -214,16 +226,34 @@ final class Metrics {
     return samples.stream();
   }
 
-  private static Stream<Sample> lagSamples(DatabaseStatus database) {
-    return database.members().stream()
-        .filter(it -> it.behindBytes().isPresent())
-        .map(it ->
-            Sample.of(
-                (double) it.behindBytes().getAsLong(),
-                "database",
-                database.name(),
-                "node",
-                it.node()));
+  /** The stream of a member is empty if its value is unknown. */
+  private static Stream<Sample> memberSamples(
+      List<DatabaseStatus> databases, Function<DatabaseStatus.Member, DoubleStream> value) {
+    List<Sample> samples = new ArrayList<>();
+    for (DatabaseStatus database : databases) {
+      for (DatabaseStatus.Member member : database.members()) {
+        String[] labels = {"database", database.name(), "node", member.node()};
+        value.apply(member).forEach(it -> samples.add(Sample.of(it, labels)));
+      }
+    }
+    return samples.stream();
+  }
+
+  private void writeDatabaseServers(List<DatabaseServer> servers) throws IOException {
+    out.writeGauge(
+        "database_archive_backlog_files",
+        "The WAL files on this node that wait for the archive; absent while that is unknown.",
+        servers.stream()
+            .flatMap(server ->
+                server.unarchivedFiles().stream()
+                    .mapToObj(it -> Sample.of((double) it, "database", server.database()))));
+    out.writeGauge(
+        "database_restart_pending",
+        "1 if changed settings need a restart of this node's server; absent while that is unknown.",
+        servers.stream()
+            .flatMap(server ->
+                server.restartPending().stream()
+                    .map(it -> Sample.of(it, "database", server.database()))));
   }
 
   private void writePackets(PublicStatus status) throws IOException {

@@ -18,6 +18,8 @@ import heartbeat4j.protocol.model.status.StatusDocument;
 import heartbeat4j.protocol.model.status.StatusDocument.GroupView;
 import heartbeat4j.protocol.model.status.StatusProblem;
 import heartbeat4j.protocol.model.status.StatusProblems;
+import heartbeat4j.protocol.replication.model.ReplicationView;
+import heartbeat4j.protocol.replication.model.ServerReadiness;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -35,7 +37,7 @@ import java.util.function.UnaryOperator;
  * @param operational this node has joined the cluster and sends heartbeats
  * @param groups by public name, in haresources order
  * @param databases with the public names of their groups
- * @param readable the databases whose local replica keeps up, and is not in standby
+ * @param servers this node's server of each database
  * @param quorate absent in a cluster of two nodes
  * @param votes how many nodes are in contact and how many are required; empty with two nodes
  * @param refused the number of refused packets, by reason
@@ -49,7 +51,7 @@ record PublicStatus(
     List<Node> nodes,
     Map<String, ResourceGroup> groups,
     List<DatabaseStatus> databases,
-    List<String> readable,
+    List<DatabaseServer> servers,
     Optional<Boolean> quorate,
     String votes,
     List<Check> checks,
@@ -92,6 +94,20 @@ record PublicStatus(
    */
   record Check(String name, String group, boolean passing) {}
 
+  /**
+   * What only the node of a server knows about it. An unknown value is absent.
+   *
+   * @param readable it is a replica that keeps up, and its node is not in standby
+   */
+  record DatabaseServer(
+      String database, boolean readable, Optional<Boolean> restartPending, OptionalLong unarchivedFiles) {
+    static DatabaseServer of(ReplicationView view) {
+      ServerReadiness own = view.readinessOf(view.settings().self());
+      return new DatabaseServer(
+          view.settings().database(), view.currentReplica(), own.isRestartPending(), own.unarchivedFiles());
+    }
+  }
+
   /** A virtual service of the load balancer. */
   record VirtualService(String address, boolean up, List<RealServer> servers) {
     static VirtualService of(DirectorView.Service service) {
@@ -132,10 +148,7 @@ record PublicStatus(
         document.databases().stream()
             .map(it -> it.redacted(publicNameOf(it.group(), names)))
             .toList(),
-        state.databases().stream()
-            .filter(it -> it.currentReplica())
-            .map(it -> it.settings().database())
-            .toList(),
+        state.databases().stream().map(DatabaseServer::of).toList(),
         document.quorum().map(Status.Quorate::present),
         document.quorum().map(Status.Quorate::detail).orElse(""),
         toChecks(document.checks(), names),

@@ -215,7 +215,8 @@ final class OwnReport {
   private List<ReplicaLag> lagsOf(DatabaseState state) {
     return state.primary().stream()
         .flatMap(it -> it.sessions().stream())
-        .map(it -> new ReplicaLag(it.node(), it.streaming(), lagOf(it, state.logEnd())))
+        .map(it ->
+            new ReplicaLag(it.node(), it.streaming(), lagOf(it, state.logEnd()), it.lagMillis()))
         .toList();
   }
 

@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -71,6 +72,8 @@ public final class DatabaseFixture {
   private boolean listsReplicas = true;
   private final Map<NodeName, SlotStatus> slots = new TreeMap<>();
   private long lag;
+  private OptionalLong lagMillis = OptionalLong.empty();
+  private OptionalLong unarchivedFiles = OptionalLong.empty();
   private KeptLog keptLog = KeptLog.NONE;
 
   public DatabaseFixture seenBy(NodeName node) {
@@ -78,7 +81,7 @@ public final class DatabaseFixture {
     return this;
   }
 
-  DatabaseFixture readOnly(NodeName node) {
+  public DatabaseFixture readOnly(NodeName node) {
     readOnly = List.of(node);
     return this;
   }
@@ -131,6 +134,17 @@ public final class DatabaseFixture {
   public DatabaseFixture lagging(long bytes) {
     lag = bytes;
     return this;
+  }
+
+  public DatabaseFixture lagging(long bytes, long millis) {
+    lagMillis = OptionalLong.of(millis);
+    return lagging(bytes);
+  }
+
+  /** The node that shows the status has checked its server. */
+  public DatabaseFixture checked(long unarchived) {
+    unarchivedFiles = OptionalLong.of(unarchived);
+    return checksum(self, ServerReadiness.Aspect.PASSWORD, 1);
   }
 
   public DatabaseFixture keepingLogFor(NodeName node, long bytes) {
@@ -267,7 +281,7 @@ public final class DatabaseFixture {
         dataNodes.stream()
             .filter(it -> listsReplicas && node.equals(ALICE) && !dead.contains(it))
             .filter(it -> conditions.get(it) == ServerCondition.STREAMING)
-            .map(it -> new ReplicaLag(it, true, lag))
+            .map(it -> new ReplicaLag(it, true, lag, lagMillis))
             .toList();
     return new Report(
         blank.contains(node) ? 2 : 1,
@@ -284,7 +298,8 @@ public final class DatabaseFixture {
             checksums.getOrDefault(node, new TreeMap<>()),
             List.of(),
             settings.getOrDefault(node, new TreeMap<>()),
-            slots.getOrDefault(node, SlotStatus.NONE)),
+            slots.getOrDefault(node, SlotStatus.NONE),
+            node.equals(self) ? unarchivedFiles : OptionalLong.empty()),
         node.equals(ALICE) ? keptLog : KeptLog.NONE,
         node + ":5432");
   }

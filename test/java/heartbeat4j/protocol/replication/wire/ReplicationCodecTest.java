@@ -130,6 +130,20 @@ class ReplicationCodecTest {
   }
 
   @Test
+  void lagsOfAReleaseWithoutTheirTimesAreRead() {
+    List<Message.Text> fields = new ArrayList<>(ReplicationCodec.encode(DATABASE, report("")));
+    fields.removeIf(it -> it.name().matches("r_(lags|delays)"));
+    fields.add(new Message.Text("r_lags", "bob 1 2a"));
+
+    var decoded =
+        (ReplicationMessage.Report) ReplicationCodec.decode(fields).orElseThrow().message();
+
+    assertEquals(
+        List.of(new ReplicaLag(NodeName.of("bob"), true, 0x2a, OptionalLong.empty())),
+        decoded.lags());
+  }
+
+  @Test
   void reportOfAReleaseWithoutKeptLogIsRead() {
     List<Message.Text> fields = new ArrayList<>(ReplicationCodec.encode(DATABASE, report("")));
     fields.removeIf(it -> it.name().matches("r_(kept|awaited)"));
@@ -240,7 +254,7 @@ class ReplicationCodecTest {
         Optional.of(random.nextBoolean()).filter(_ -> random.nextBoolean()),
         position(),
         voters().keySet().stream()
-            .map(node -> new ReplicaLag(node, random.nextBoolean(), random.nextLong()))
+            .map(node -> new ReplicaLag(node, random.nextBoolean(), random.nextLong(), random.longs(random.nextInt(2), 0, 1L << 40).findAny()))
             .toList(),
         readiness(),
         new KeptLog(List.copyOf(voters().keySet()), random.nextLong()),

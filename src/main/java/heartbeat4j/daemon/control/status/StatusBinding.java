@@ -70,6 +70,7 @@ final class StatusBinding implements TypeAdapterFactory {
           "failures",
           "findings",
           "member_obstacles",
+          "readOnly",
           "readers",
           "required",
           "shutDown",

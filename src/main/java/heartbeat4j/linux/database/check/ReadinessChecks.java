@@ -5,6 +5,7 @@ import heartbeat4j.linux.database.cluster.PathStamp;
 import heartbeat4j.linux.database.cluster.PostgresqlCluster;
 import heartbeat4j.linux.database.cluster.Postmaster;
 import heartbeat4j.linux.database.cluster.ReplicationMembers;
+import heartbeat4j.linux.database.data.ArchiveBacklog;
 import heartbeat4j.linux.database.server.ServerMonitor;
 import heartbeat4j.linux.threads.Threads;
 import heartbeat4j.protocol.replication.model.DatabaseState;
@@ -215,6 +216,7 @@ public final class ReadinessChecks {
         unmet,
         findings.checksums(),
         causes.stream().map(CatalogCheck.Cause::fault).toList(),
-        findings.settings());
+        findings.settings())
+        .withUnarchivedFiles(new ArchiveBacklog(cluster).addCountTo(findings.unarchivedFiles()));
   }
 }

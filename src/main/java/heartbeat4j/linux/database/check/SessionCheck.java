@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -58,7 +59,8 @@ public record SessionCheck(
    * Each row begins with its kind, or with the name of a {@link ServerReadiness.Aspect}. Reading
    * pg_file_settings sets pending_restart without a reload. That flag stays when its line is
    * removed. Data with checksums needs no restart for the managed wal_log_hints, and the daemon
-   * itself restarts a replica for its timeline.
+   * itself restarts a replica for its timeline. The row "pending" also counts the files that wait
+   * for the archiver; a server without an archiver can have stale status files.
    */
   private static final String QUERY =
       SETTINGS_QUERY
@@ -94,13 +96,16 @@ public record SessionCheck(
             'session_preload_libraries');
           SELECT 'COLLATIONS', oid, pg_database_collation_actual_version(oid) FROM pg_database
           WHERE datcollversion <> pg_database_collation_actual_version(oid) ORDER BY oid;
-          SELECT 'pending', string_agg(name, ', ') FROM pg_settings WHERE pending_restart
+          SELECT 'pending', string_agg(name, ', '), CASE WHEN current_setting('archive_mode')
+              IN ('always', CASE WHEN NOT pg_is_in_recovery() THEN 'on' END)
+            THEN (SELECT count(*) FROM pg_ls_archive_statusdir() WHERE name ~ '[.]ready$')
+            ELSE 0 END
+          FROM pg_settings WHERE pending_restart
             AND name <> 'recovery_target_timeline'
             AND (source = 'configuration file' AND setting IS DISTINCT FROM boot_val
               OR lower(name) IN (SELECT lower(name) FROM pg_file_settings))
             AND name NOT IN (SELECT name FROM pg_file_settings WHERE name = 'wal_log_hints'
-              AND sourcefile ~ '/zz-heartbeat[^/]*$' AND current_setting('data_checksums') = 'on')
-            HAVING count(*) > 0;
+              AND sourcefile ~ '/zz-heartbeat[^/]*$' AND current_setting('data_checksums') = 'on');
           """
           + DATABASES_QUERY;
 
@@ -109,12 +114,14 @@ public record SessionCheck(
    *
    * @param settings as in {@link ServerReadiness}
    * @param databases the names of those that accept connections, as hexadecimal bytes
+   * @param unarchivedFiles those in the server's own log directory; absent without a session
    */
   public record Findings(
       List<UnmetCondition> unmet,
       SortedMap<ServerReadiness.Aspect, Long> checksums,
       SortedMap<Integer, String> settings,
-      List<String> databases) {}
+      List<String> databases,
+      OptionalLong unarchivedFiles) {}
 
   public Findings run() throws IOException {
     String address = members.host().orElse("").replaceFirst("%.*", "");
@@ -132,7 +139,8 @@ public record SessionCheck(
           List.of(describeRefusal(ProgramErrors.describeWithDetail(result))),
           new TreeMap<>(),
           new TreeMap<>(),
-          List.of());
+          List.of(),
+          OptionalLong.empty());
     }
 
     List<List<String>> rows = PsqlSession.rowsOf(result.output());
@@ -155,7 +163,9 @@ public record SessionCheck(
           settings.put((int) checksum(key.get(), name + "=" + value) & 0xffff, name));
     }
     List<String> databases = select(rows, "database").stream().map(List::getLast).toList();
-    return new Findings(findUnmetConditions(rows), checksums, settings, databases);
+    OptionalLong unarchived =
+        select(rows, "pending").stream().mapToLong(it -> Long.parseLong(it.getLast())).findAny();
+    return new Findings(findUnmetConditions(rows), checksums, settings, databases, unarchived);
   }
 
   /** Each node may list its own address, so only the number of addresses is compared. */
@@ -206,11 +216,10 @@ public record SessionCheck(
     select(rows, UnreplicatedObjects.ROW)
         .forEach(it -> unmet.add(UnreplicatedObjects.describe(it, members.self(), psql())));
     for (List<String> row : select(rows, "pending")) {
-      unmet.add(
-          new UnmetCondition(
-              UnmetCondition.Kind.RESTART_PENDING,
-              row.get(1),
-              HostChecks.adviseRestart(cluster.instance())));
+      if (!row.get(1).isEmpty()) {
+        NextStep remedy = HostChecks.adviseRestart(cluster.instance());
+        unmet.add(new UnmetCondition(UnmetCondition.Kind.RESTART_PENDING, row.get(1), remedy));
+      }
     }
     LoweredCommits.describe(select(rows, LoweredCommits.ROW), members.self(), psql())
         .ifPresent(unmet::add);

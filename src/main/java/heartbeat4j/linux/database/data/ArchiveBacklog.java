@@ -18,6 +18,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -174,6 +175,17 @@ public record ArchiveBacklog(PostgresqlCluster cluster) {
             Long.toString(limit.toSeconds()),
             command);
     return cluster.asServer(words).withoutOutput().run(limit.plus(limit)).exitCode();
+  }
+
+  /** The server's own backlog together with this one; absent if either is unknown. */
+  public OptionalLong addCountTo(OptionalLong ofServer) {
+    try {
+      int saved = exists() ? listReady(statusDirectory()).size() : 0;
+      return ofServer.stream().map(it -> it + saved).findAny();
+    } catch (IOException _) {
+      // The number is only for the metrics, so it must not fail the checks of the server.
+      return OptionalLong.empty();
+    }
   }
 
   public Optional<UnmetCondition> findOverdue(NodeName self) throws IOException {

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 /**
@@ -71,7 +72,8 @@ public record ServerSample(
         LEFT JOIN pg_stat_get_wal_receiver() receiver ON receiver.status = 'streaming';
       PREPARE senders AS SELECT 'sender', a.application_name,
         pg_get_userbyid(a.usesysid) = '%s', host(a.client_addr),
-        s.state = 'streaming', s.sync_priority > 0, s.sent_lsn, s.flush_lsn, s.replay_lsn
+        s.state = 'streaming', s.sync_priority > 0, s.sent_lsn, s.flush_lsn, s.replay_lsn,
+        (extract(epoch FROM s.replay_lag) * 1000)::bigint
         FROM pg_stat_get_wal_senders() s, pg_stat_get_activity(s.pid) a
         WHERE s.pid <> pg_backend_pid() ORDER BY a.backend_start DESC;
       """
@@ -93,7 +95,8 @@ public record ServerSample(
       boolean synchronous,
       long sent,
       long flushed,
-      long replayed) {}
+      long replayed,
+      OptionalLong lagMillis) {}
 
   public static ServerSample parse(List<List<String>> rows) throws IOException {
     try {
@@ -143,7 +146,8 @@ public record ServerSample(
         row.get(5).equals("t"),
         WalDirectory.parseOffset(row.get(6)),
         WalDirectory.parseOffset(row.get(7)),
-        WalDirectory.parseOffset(row.get(8)));
+        WalDirectory.parseOffset(row.get(8)),
+        row.get(9).isEmpty() ? OptionalLong.empty() : OptionalLong.of(Long.parseLong(row.get(9))));
   }
 
   public DatabaseState.Primary toPrimary(ReplicationMembers members, long lastCommit) {
@@ -163,7 +167,7 @@ public record ServerSample(
           .findFirst()
           .map(it ->
               new DatabaseState.Session(
-                  node, it.streaming, it.synchronous, it.sent, it.flushed, it.replayed))
+                  node, it.streaming, it.synchronous, it.sent, it.flushed, it.replayed, it.lagMillis))
           .ifPresent(sessions::add);
     }
     return new DatabaseState.Primary(

@@ -112,6 +112,8 @@ public record DatabaseStatus(
    * @param detail the cause of its state, as a clause; may be empty
    * @param behindBytes the log that it has not replayed; absent for the primary, and if it is
    *     unknown
+   * @param behindMillis the delay of its replay; absent unless the primary has measured it
+   * @param readOnly ha.cf keeps this replica from becoming primary, so it may be delayed on purpose
    * @param canTakeOver absent for the running primary
    */
   public record Member(
@@ -120,7 +122,13 @@ public record DatabaseStatus(
       OpenEnum<State> state,
       String detail,
       OptionalLong behindBytes,
+      OptionalLong behindMillis,
+      boolean readOnly,
       Optional<Boolean> canTakeOver) {
+    private Member withoutDetail() {
+      return new Member(node, role, state, "", behindBytes, behindMillis, readOnly, canTakeOver);
+    }
+
     /** For example "0 B" or "1.5 MiB", or a dash. */
     public String describeLag() {
       return behindBytes.isPresent() ? formatBytes(behindBytes.getAsLong()) : "-";
@@ -180,10 +188,7 @@ public record DatabaseStatus(
 
   /** This status with another name for its group, and without readers or any program's output. */
   public DatabaseStatus redacted(String publicGroup) {
-    List<Member> plain =
-        members.stream()
-            .map(it -> new Member(it.node, it.role, it.state, "", it.behindBytes, it.canTakeOver))
-            .toList();
+    List<Member> plain = members.stream().map(Member::withoutDetail).toList();
     return new DatabaseStatus(
         name, publicGroup, summary, synchronous, record, plain, keptLog, List.of(), List.of());
   }

@@ -4,6 +4,7 @@ import heartbeat4j.protocol.model.NodeName;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * The result of one inspection of the local database server and its data.
@@ -138,6 +139,8 @@ public record DatabaseState(
    *
    * @param streaming it has caught up once since it connected
    * @param synchronous its confirmations can release waiting commits
+   * @param lagMillis how long its latest replay took, or has taken so far; absent if the primary
+   *     has not measured that recently. It outlasts the lag by some seconds.
    */
   public record Session(
       NodeName node,
@@ -145,7 +148,8 @@ public record DatabaseState(
       boolean synchronous,
       long sent,
       long flushed,
-      long replayed) {}
+      long replayed,
+      OptionalLong lagMillis) {}
 
   public DatabaseState withChecks(
       ServerReadiness result, long recoveryProgress, long keptBytes, DataOrigin found) {

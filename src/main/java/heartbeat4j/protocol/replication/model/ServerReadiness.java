@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -18,13 +19,16 @@ import java.util.stream.Stream;
  * @param catalogFaults each cause for which a database does not work on the node
  * @param settings the name of each shared setting, by a 16-bit hash of its name and value. A report
  *     has only the part that {@link #comparedWith} leaves.
+ * @param unarchivedFiles how many files of the log wait for the archive; absent until the server is
+ *     checked. It is not sent to the other members.
  */
 public record ServerReadiness(
     List<UnmetCondition> unmet,
     SortedMap<Aspect, Long> checksums,
     List<CatalogFault> catalogFaults,
     SortedMap<Integer, String> settings,
-    SlotStatus slots) {
+    SlotStatus slots,
+    OptionalLong unarchivedFiles) {
   /** That of a witness. */
   public static final ServerReadiness NONE = of(List.of());
 
@@ -56,13 +60,13 @@ public record ServerReadiness(
     settings = Collections.unmodifiableSortedMap(new TreeMap<>(settings));
   }
 
-  /** The result before {@link #withSlots}. */
+  /** The result before {@link #withSlots} and {@link #withUnarchivedFiles}. */
   public ServerReadiness(
       List<UnmetCondition> unmet,
       SortedMap<Aspect, Long> checksums,
       List<CatalogFault> catalogFaults,
       SortedMap<Integer, String> settings) {
-    this(unmet, checksums, catalogFaults, settings, SlotStatus.NONE);
+    this(unmet, checksums, catalogFaults, settings, SlotStatus.NONE, OptionalLong.empty());
   }
 
   public static ServerReadiness of(List<UnmetCondition> unmet) {
@@ -75,11 +79,16 @@ public record ServerReadiness(
         checksums,
         catalogFaults,
         settings,
-        slots);
+        slots,
+        unarchivedFiles);
   }
 
   public ServerReadiness withSlots(SlotStatus found) {
-    return new ServerReadiness(unmet, checksums, catalogFaults, settings, found);
+    return new ServerReadiness(unmet, checksums, catalogFaults, settings, found, unarchivedFiles);
+  }
+
+  public ServerReadiness withUnarchivedFiles(OptionalLong count) {
+    return new ServerReadiness(unmet, checksums, catalogFaults, settings, slots, count);
   }
 
   /**
@@ -96,11 +105,16 @@ public record ServerReadiness(
         });
       }
     }
-    return new ServerReadiness(unmet, checksums, catalogFaults, reported, slots);
+    return new ServerReadiness(unmet, checksums, catalogFaults, reported, slots, unarchivedFiles);
   }
 
   public boolean has(UnmetCondition.Kind kind) {
     return unmet.stream().anyMatch(it -> it.kind() == kind);
+  }
+
+  /** Absent until the server is checked. A peer's report may have had no room for this note. */
+  public Optional<Boolean> isRestartPending() {
+    return Optional.of(has(UnmetCondition.Kind.RESTART_PENDING)).filter(_ -> !checksums.isEmpty());
   }
 
   public Optional<UnmetCondition> findObstacleTo(UnmetCondition.Impact action) {

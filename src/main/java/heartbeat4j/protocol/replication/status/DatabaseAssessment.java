@@ -125,6 +125,8 @@ public final class DatabaseAssessment {
         OpenEnum.of(facts.isRestored(node) && state != State.STREAMING ? State.RESTORED : state),
         detailOf(node),
         facts.behindBytes(node),
+        facts.behindMillis(node),
+        facts.isReadOnlyReplica(node),
         serving ? Optional.empty() : Optional.of(facts.canTakeOver(node) && !barred));
   }
 

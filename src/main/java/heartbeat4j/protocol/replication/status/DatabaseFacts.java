@@ -155,6 +155,13 @@ record DatabaseFacts(ReplicationView view, DatabaseContext context) {
     return bytes > 0 ? OptionalLong.of(bytes) : OptionalLong.empty();
   }
 
+  /** Once a replica has caught up, the primary's measurement is outdated, and then ends. */
+  OptionalLong behindMillis(NodeName node) {
+    return lagOf(node)
+        .map(it -> it.bytes() == 0 ? OptionalLong.of(0) : it.millis())
+        .orElse(OptionalLong.empty());
+  }
+
   private LogPosition newestPosition(ReplicationRecord record) {
     return view.reports().values().stream()
         .filter(it -> it.lineage() == record.lineage().number())

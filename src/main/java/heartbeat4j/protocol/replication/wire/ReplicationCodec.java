@@ -231,6 +231,9 @@ public final class ReplicationCodec {
             .map(
                 it -> Words.of(it.node()) + " " + flag(it.streaming()) + " " + Words.of(it.bytes()))
             .collect(joining(" ")));
+    fields.add(
+        "delays",
+        report.lags().stream().map(it -> Words.of(it.millis().orElse(-1))).collect(joining(" ")));
     addReadiness(fields, report.readiness());
     fields.add("awaited", report.keptLog().nodes().stream().map(Words::of).collect(joining(" ")));
     fields.add("kept", Words.of(report.keptLog().bytes()));
@@ -304,14 +307,7 @@ public final class ReplicationCodec {
       String slot = words.text();
       String client = words.text();
       boolean connected = words.number() != 0;
-      long behind = words.number();
-      readers.add(
-          new OutsideReader(
-              slot,
-              client,
-              logical,
-              connected,
-              behind < 0 ? OptionalLong.empty() : OptionalLong.of(behind)));
+      readers.add(new OutsideReader(slot, client, logical, connected, readOptional(words)));
     }
     List<String> missing = new ArrayList<>();
     for (Words words = fields.words("missing"); words.hasNext(); ) {
@@ -319,6 +315,11 @@ public final class ReplicationCodec {
     }
     return new SlotStatus(
         readers, fields.has("omitted") ? (int) fields.words("omitted").number() : 0, missing);
+  }
+
+  private static OptionalLong readOptional(Words words) throws MalformedException {
+    long number = words.number();
+    return number < 0 ? OptionalLong.empty() : OptionalLong.of(number);
   }
 
   private static String formatHashes(
@@ -359,8 +360,10 @@ public final class ReplicationCodec {
     LogPosition floor = lineageAndFloor.position();
     List<ReplicaLag> lags = new ArrayList<>();
     Words words = fields.words("lags");
+    Words delays = fields.words("delays");
     while (words.hasNext()) {
-      lags.add(new ReplicaLag(words.node(), words.number() != 0, words.number()));
+      OptionalLong millis = delays.hasNext() ? readOptional(delays) : OptionalLong.empty();
+      lags.add(new ReplicaLag(words.node(), words.number() != 0, words.number(), millis));
     }
     return new ReplicationMessage.Report(
         fields.words("id").number(),
@@ -405,8 +408,8 @@ public final class ReplicationCodec {
     while (sentences.hasNext()) {
       faults.add(new CatalogFault((int) objects.number(), (int) sentences.number()));
     }
-    return new ServerReadiness(
-        unmet, checksums, faults, readSettings(fields.words("settings")), readSlots(fields));
+    return new ServerReadiness(unmet, checksums, faults, readSettings(fields.words("settings")))
+        .withSlots(readSlots(fields));
   }
 
   /** A later release may report a constant that this one lacks. */
