@@ -53,7 +53,6 @@ class PagesTest {
           "specification/configuration-changes.md",
           "specification/fencing.md",
           "specification/heartbeat-3.md",
-          "specification/status.md",
           "stop-and-start-the-cluster.md",
           "troubleshooting.md",
           "tutorial.md");

@@ -42,7 +42,8 @@ class ProblemCodesPageTest {
     StatusProblem problem =
         new StatusProblem(code, Severity.WARNING, code.subjectType().name(), "");
     // The placeholder says what the subject is, so "node NODE is dead" needs no first word.
-    String summary = problem.summary().replaceFirst("(?i)^([a-z]+) (?=\\1 )", "");
+    String summary =
+        problem.summary().replaceFirst("(?i)(^|(?<=(?:of|for|over) ))([a-z]+) (?=\\2\\b)", "");
     String meaning = (sentence(markLiterals(summary)) + " " + comment).strip();
     return "| `%s` | %s | %s |\n".formatted(code.id(), meaning, sentence(problem.remedy()));
   }

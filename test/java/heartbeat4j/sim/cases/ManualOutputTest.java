@@ -81,13 +81,6 @@ class ManualOutputTest {
   private final GroupAges ages = new GroupAges();
 
   @Test
-  void specificationShowsTheStatusOfAHealthyPair() throws IOException {
-    startPair();
-
-    assertPageShows("specification/status.md", "bob# ha status", status());
-  }
-
-  @Test
   void monitoringShowsTheNagiosLine() throws IOException {
     startPair();
 

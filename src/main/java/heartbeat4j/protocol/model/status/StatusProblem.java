@@ -76,12 +76,12 @@ public record StatusProblem(
    * comment, so the comments are written for operators.
    */
   public enum Code {
-    /** It has sent no heartbeat for {@code deadtime}, or has shut down cleanly. */
+    /** That includes a clean shutdown. */
     NODE_DEAD("node %s is dead", "check the power, network and heartbeat service of %s"),
     NODE_STARTING(
         "node %s has not joined the cluster yet",
         "wait for its startup to finish, or run `ha explain %s`"),
-    /** Critical. Its heartbeats still count, but the guarantees do not hold with it. */
+    /** Critical. The guarantees do not hold with it. */
     NODE_VERSION_UNSUPPORTED(
         "node %s runs an unsupported version of heartbeat4j", "upgrade heartbeat4j on %s"),
     PING_NODE_DEAD("ping node %s does not reply", "check %s and the route to it"),
@@ -104,10 +104,9 @@ public record StatusProblem(
     /** Critical. The node runs nothing. */
     NO_QUORUM(
         "node %s has no quorum", "start or reconnect nodes until more than half are in contact"),
-    /** During maintenance, a pair postpones the fencing. */
     FENCING_PENDING(
         "node %s is being fenced", "wait, or if %s is definitely off, run `ha fence-confirm %s`"),
-    /** Critical. Fencing is retried, and the node's groups wait. */
+    /** Critical. */
     FENCING_FAILED(
         "fencing of %s has failed",
         "repair the device, or power %s off and run `ha fence-confirm %s`"),
@@ -157,7 +156,6 @@ public record StatusProblem(
         "repair the check on %s, or correct its line in ha.cf and run `ha apply`"),
     /** Its file system should be stopped. {@code ha status} there names the holder. */
     DEVICE_IN_USE("the kernel of %s has not released a disk", "on %s, end what holds the device"),
-    /** Its group runs. Planned moves wait; a failover would wait for the stop's timeout. */
     DISK_HELD(
         "a stop on %s would not release a disk",
         "on %s, end the process or container that holds the device"),
@@ -240,7 +238,6 @@ public record StatusProblem(
         "the disks of a DRBD resource of %s are not all up to date",
         "wait for the resynchronisation, or repair the link or disk and run `drbdadm adjust all`"
             + " on both nodes"),
-    /** The node would not notice that its disk misses writes. */
     DRBD_UNKNOWN(
         "the state of DRBD on %s is unknown",
         "on %s, find out why `drbdsetup events2 --now all` fails"),
@@ -258,7 +255,7 @@ public record StatusProblem(
     /** Critical if no other node runs it. */
     GROUP_FAILED(
         SubjectType.GROUP, "group %s has failed to start", "fix the cause, then run `ha clear %s`"),
-    /** Critical. No other node may start it. The daemon notices a manual stop within a minute. */
+    /** Critical. No other node may start it. */
     GROUP_BLOCKED(
         SubjectType.GROUP,
         "group %s could not be stopped",
@@ -321,10 +318,7 @@ public record StatusProblem(
         "group %s is in maintenance",
         "when the work is done, run `ha maintenance --off %s`, or omit the group if the"
             + " whole cluster is in maintenance"),
-    /**
-     * Critical. The cluster leaves it running if no other node owns the group, or if a stop had no
-     * effect.
-     */
+    /** Critical. */
     STRAY_RESOURCE(
         SubjectType.GROUP,
         "a resource of group %s runs outside the cluster's control",
@@ -370,14 +364,20 @@ public record StatusProblem(
     RELOAD_INCOMPLETE(
         "the resources on %s do not match its haresources",
         "reload all nodes, or find the resource that does not start or stop with `ha explain`"),
-    /** Critical if that problem is critical. */
+    /** Each node passes on its most severe local problem, which keeps its severity. */
     PEER_PROBLEM("node %s reports a problem of its own", "run `ha status` on %s"),
-    /** No replica that has every commit can become primary, or commits do not wait for it. */
+    /**
+     * The primary does not run, no online replica that has every commit can become primary, or a
+     * setting or client defeats synchronous replication.
+     */
     NO_SYNCHRONOUS_REPLICA(
         SubjectType.GROUP,
         "a database of group %s has no synchronous replica",
         "get a replica to stream; until then, do not stop the primary"),
-    /** The replica's node is online. A rewind or a copy may be in progress. */
+    /**
+     * Its node is online, and it or the primary reports that. A rewind or a copy may be in
+     * progress.
+     */
     REPLICA_NOT_STREAMING(
         SubjectType.GROUP,
         "a replica of a database of group %s does not stream",
@@ -391,24 +391,29 @@ public record StatusProblem(
         SubjectType.GROUP,
         "the data of a database of group %s has been restored or replaced on a node",
         "on that node, keep it with `ha replica accept-loss`, or discard it with ha replica copy"),
-    /** A member lacks the newest record, or replication has not been set up. */
+    /**
+     * An online member sends no reports or lacks the newest record, no majority has confirmed it,
+     * or replication has not been set up.
+     */
     RECORD_INCOMPLETE(
         SubjectType.GROUP,
         "the replication record of a database of group %s is incomplete",
         "start all members, and check their state directories"),
-    /** Critical. The primary has no replica, and may not or cannot continue without one. */
+    /**
+     * Critical. After the {@code timeout} of {@code replication}, the primary may not or cannot
+     * continue alone.
+     */
     COMMITS_WAITING(
         SubjectType.GROUP,
         "commits to a database of group %s wait for a replica",
         "bring a replica back, or enough members for a majority"),
 
-    /** It lacks something that a takeover needs, such as a valid configuration or a locale. */
     DATABASE_CHECK_FAILED(
         SubjectType.GROUP,
         "a node of a database of group %s is not ready",
         "repair what `ha replica` names"),
 
-    /** Clients may fail after a takeover, for example because of pg_hba.conf. */
+    /** Clients may fail after a takeover. */
     DATABASE_NODES_DIFFER(
         SubjectType.GROUP,
         "the nodes of a database of group %s differ",
