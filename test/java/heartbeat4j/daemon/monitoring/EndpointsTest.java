@@ -162,7 +162,8 @@ class EndpointsTest {
 
     assertEquals("application/json", endpoints.responseFor("/status").contentType());
     String node = "{name:%s,ping:false,state:active,standby:false,silentMillis:420,links:[]}";
-    String full = "database " + DatabaseFixture.NAME + ": the disk for the log on bob is almost full";
+    String full =
+        "database " + DatabaseFixture.NAME + ": the disk for the log on bob is almost full";
     String expected =
         """
         {schema:1,version:'%s',cluster:web,self:bob,operational:true,settled:true,nodes:%s,
@@ -210,8 +211,7 @@ class EndpointsTest {
     DatabaseFixture database = new DatabaseFixture();
     show(millis == null ? database.lagging(bytes) : database.lagging(bytes, millis));
 
-    assertEquals(
-        List.of(DATABASE + ",node=\"bob\"} " + expected), databaseSeries("lag_seconds"));
+    assertEquals(List.of(DATABASE + ",node=\"bob\"} " + expected), databaseSeries("lag_seconds"));
   }
 
   @Test

@@ -374,7 +374,8 @@ class PostgresqlFormatsTest {
             3,
             731,
             0,
-            List.of(new DatabaseState.Session(BOB, false, true, 0x30, 0x20, 0, OptionalLong.empty())),
+            List.of(
+                new DatabaseState.Session(BOB, false, true, 0x30, 0x20, 0, OptionalLong.empty())),
             Optional.empty()),
         primary);
   }

@@ -345,8 +345,8 @@ class ReadinessChecksIT extends ServerPair {
     assertContains(
         "pg_wal_replay_resume()",
         awaitUnmet(bob, UnmetCondition.Kind.REPLAY_STALLED).remedy().text());
-    alice.await(it ->
-        it.primary().orElseThrow().sessions().getFirst().lagMillis().orElse(0) >= 5000);
+    alice.await(
+        it -> it.primary().orElseThrow().sessions().getFirst().lagMillis().orElse(0) >= 5000);
     bob.sql("SELECT pg_wal_replay_resume()");
     awaitReady(bob);
   }

@@ -88,7 +88,8 @@ class CommitWatchTest {
   }
 
   private void observeCommits(int second, int waiting, long lastCommit, long logEnd, long flushed) {
-    var session = new DatabaseState.Session(BOB, true, true, flushed, flushed, flushed, OptionalLong.empty());
+    var session =
+        new DatabaseState.Session(BOB, true, true, flushed, flushed, flushed, OptionalLong.empty());
     watch.record(
         new Moment(0).plus(Duration.ofSeconds(second)),
         new DatabaseState.Primary(
@@ -103,7 +104,9 @@ class CommitWatchTest {
   }
 
   private void observe(int second, long oldestWaiting, long flushed, long replayed) {
-    var session = new DatabaseState.Session(BOB, true, true, flushed, flushed, replayed, OptionalLong.empty());
+    var session =
+        new DatabaseState.Session(
+            BOB, true, true, flushed, flushed, replayed, OptionalLong.empty());
     watch.record(
         new Moment(0).plus(Duration.ofSeconds(second)),
         new DatabaseState.Primary(

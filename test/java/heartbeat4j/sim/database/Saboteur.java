@@ -96,7 +96,13 @@ final class Saboteur {
 
   private static Session at(Session session, long offset) {
     return new Session(
-        session.node(), session.streaming(), session.synchronous(), offset, offset, offset, session.lagMillis());
+        session.node(),
+        session.streaming(),
+        session.synchronous(),
+        offset,
+        offset,
+        offset,
+        session.lagMillis());
   }
 
   void onBroadcast(ReplicationMessage message) {

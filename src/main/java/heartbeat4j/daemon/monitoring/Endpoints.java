@@ -81,7 +81,8 @@ final class Endpoints {
       case "/health" -> status.get().map(Endpoints::healthResponse).orElse(STALLED);
       case "/metrics" -> cachedResponse(path, status.get(), METRICS_AGE_MAX, this::metricsResponse);
       default ->
-          Response.text(SC_NOT_FOUND, "use /, /status, /metrics, /health, /owner/GROUP or /replica/GROUP");
+          Response.text(
+              SC_NOT_FOUND, "use /, /status, /metrics, /health, /owner/GROUP or /replica/GROUP");
     };
   }
 

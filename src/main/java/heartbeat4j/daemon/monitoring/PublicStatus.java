@@ -100,11 +100,17 @@ record PublicStatus(
    * @param readable it is a replica that keeps up, and its node is not in standby
    */
   record DatabaseServer(
-      String database, boolean readable, Optional<Boolean> restartPending, OptionalLong unarchivedFiles) {
+      String database,
+      boolean readable,
+      Optional<Boolean> restartPending,
+      OptionalLong unarchivedFiles) {
     static DatabaseServer of(ReplicationView view) {
       ServerReadiness own = view.readinessOf(view.settings().self());
       return new DatabaseServer(
-          view.settings().database(), view.currentReplica(), own.isRestartPending(), own.unarchivedFiles());
+          view.settings().database(),
+          view.currentReplica(),
+          own.isRestartPending(),
+          own.unarchivedFiles());
     }
   }
 

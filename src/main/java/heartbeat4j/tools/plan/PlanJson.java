@@ -35,7 +35,8 @@ final class PlanJson {
       boolean planned, List<Problem> problems, List<String> needsRestart) {
     JsonObject json = new JsonObject();
     json.addProperty("planned", planned);
-    json.add("problems", new Gson().toJsonTree(problems.stream().map(Problem::jsonValues).toList()));
+    json.add(
+        "problems", new Gson().toJsonTree(problems.stream().map(Problem::jsonValues).toList()));
     json.add("needsRestart", toJsonArray(needsRestart, JsonPrimitive::new));
     return json;
   }

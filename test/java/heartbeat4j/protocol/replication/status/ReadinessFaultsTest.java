@@ -142,7 +142,8 @@ class ReadinessFaultsTest {
     List<Note> notes = cluster.document().databases().getFirst().notes();
 
     assertEquals(
-        manual.split("## Notes of a database", 2)[1]
+        manual
+            .split("## Notes of a database", 2)[1]
             .lines()
             .filter(it -> it.startsWith("| `"))
             .map(it -> it.split("`", 3)[1])

@@ -254,7 +254,12 @@ class ReplicationCodecTest {
         Optional.of(random.nextBoolean()).filter(_ -> random.nextBoolean()),
         position(),
         voters().keySet().stream()
-            .map(node -> new ReplicaLag(node, random.nextBoolean(), random.nextLong(), random.longs(random.nextInt(2), 0, 1L << 40).findAny()))
+            .map(node ->
+                new ReplicaLag(
+                    node,
+                    random.nextBoolean(),
+                    random.nextLong(),
+                    random.longs(random.nextInt(2), 0, 1L << 40).findAny()))
             .toList(),
         readiness(),
         new KeptLog(List.copyOf(voters().keySet()), random.nextLong()),

@@ -213,10 +213,10 @@ public final class ReadinessChecks {
       unmet.add(CatalogCheck.describe(causes, cluster.instance(), members.self()));
     }
     return new ServerReadiness(
-        unmet,
-        findings.checksums(),
-        causes.stream().map(CatalogCheck.Cause::fault).toList(),
-        findings.settings())
+            unmet,
+            findings.checksums(),
+            causes.stream().map(CatalogCheck.Cause::fault).toList(),
+            findings.settings())
         .withUnarchivedFiles(new ArchiveBacklog(cluster).addCountTo(findings.unarchivedFiles()));
   }
 }

@@ -167,7 +167,13 @@ public record ServerSample(
           .findFirst()
           .map(it ->
               new DatabaseState.Session(
-                  node, it.streaming, it.synchronous, it.sent, it.flushed, it.replayed, it.lagMillis))
+                  node,
+                  it.streaming,
+                  it.synchronous,
+                  it.sent,
+                  it.flushed,
+                  it.replayed,
+                  it.lagMillis))
           .ifPresent(sessions::add);
     }
     return new DatabaseState.Primary(
