@@ -348,6 +348,9 @@ class ReadinessChecksIT extends ServerPair {
     alice.await(
         it -> it.primary().orElseThrow().sessions().getFirst().lagMillis().orElse(0) >= 5000);
     bob.sql("SELECT pg_wal_replay_resume()");
+    // Nothing is left to replay on an idle primary, so the status shows no lag.
+    alice.await(
+        it -> it.primary().orElseThrow().sessions().getFirst().replayed() == it.logEnd().offset());
     awaitReady(bob);
   }
 

@@ -375,7 +375,7 @@ public record StatusProblem(
         "a database of group %s has no synchronous replica",
         "get a replica to stream; until then, do not stop the primary"),
     /**
-     * Its node is online, and it or the primary reports that. A rewind or a copy may be in
+     * Either the replica, which is online, or the primary says so. A rewind or a copy may be in
      * progress.
      */
     REPLICA_NOT_STREAMING(
