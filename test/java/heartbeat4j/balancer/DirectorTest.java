@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -122,17 +123,20 @@ class DirectorTest {
     try {
       var activation = director.activateFile(NAME);
       assertTrue(diskBusy.await(ANSWER_SECONDS_MAX, TimeUnit.SECONDS));
-      for (int weight : List.of(0, 7)) {
+      List<Boolean> changed = new ArrayList<>();
+      for (int weight : List.of(0, 7, 7)) {
         WeightOverride override = new WeightOverride(weight, Moment.NEVER);
 
-        List<String> matched =
+        Director.WeightChange result =
             director
                 .setWeightOverride("192.0.2.11", Optional.of(override), () -> true)
                 .get(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
 
-        assertEquals(List.of("192.0.2.11:80"), matched);
+        assertEquals(List.of("192.0.2.11:80"), result.servers());
         assertEquals(weight, weight(director));
+        changed.add(result.changed());
       }
+      assertEquals(List.of(true, true, false), changed);
       assertEquals(false, activation.isDone(), "the kernel was busy all the time");
       assertEquals(false, Files.exists(directory.resolve("orders")), "only the disk thread writes");
     } finally {

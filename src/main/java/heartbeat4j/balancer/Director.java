@@ -503,21 +503,24 @@ public final class Director implements AutoCloseable {
     return dataPlaneWorker.snapshot().active().containsKey(name);
   }
 
+  /** The real servers that a command has matched, and whether an override differs from before. */
+  public record WeightChange(List<String> servers, boolean changed) {}
+
   /**
    * Sets or clears an operator's weight override.
    *
    * @param server ADDRESS, or ADDRESS:PORT
    * @param override empty to restore the configured weight
    * @param mayBegin called on the director thread; false cancels the change
-   * @return the matching real servers
    */
-  public CompletableFuture<List<String>> setWeightOverride(
+  public CompletableFuture<WeightChange> setWeightOverride(
       String server, Optional<WeightOverride> override, BooleanSupplier mayBegin) {
+    WeightChange none = new WeightChange(List.of(), false);
     return submit(
-        List.of(),
+        none,
         () -> {
           if (!mayBegin.getAsBoolean()) {
-            return List.of();
+            return none;
           }
           List<Endpoint> matching =
               realServerEndpoints().stream()
@@ -526,12 +529,14 @@ public final class Director implements AutoCloseable {
                           || Endpoint.formatAddress(it.address()).equals(server))
                   .toList();
           List<String> names = matching.stream().map(Endpoint::toString).toList();
+          Map<String, WeightOverride> before = overrides.activeAt(now());
+          // Also without a change here, because a node that is down may have another entry.
           names.forEach(name -> overrides.set(name, override));
           if (!names.isEmpty()) {
             onWeightOverridesChanged(names, "");
             sendWeightOverrides();
           }
-          return names;
+          return new WeightChange(names, !before.equals(overrides.activeAt(now())));
         });
   }
 

@@ -39,9 +39,11 @@ class EncryptedFieldsTest {
     Body.Status heartbeat = new Body.Status("up", OptionalLong.empty(), true, Optional.empty());
     return List.of(
         message(heartbeat.withConfigDigest(files)),
-        message(new Body.MoveRequest(GROUP, ALICE, Duration.ofSeconds(1), "moves " + GROUP)),
+        message(
+            new Body.MoveRequest(
+                GROUP, ALICE, Duration.ofSeconds(1), "moves " + GROUP, OptionalLong.of(1))),
         message(new Body.ClearRequest(1, GROUP)),
-        message(new Body.ClearAnswer(1, "cleared " + GROUP)));
+        message(new Body.CommandAnswer(1, true, "cleared " + GROUP)));
   }
 
   private static Message message(Body body) {

@@ -314,7 +314,6 @@ public final class Scenario {
       case "withdraw-restart" -> machine(words[1]).withdrawRestart();
       case "shutdown" -> machine(words[1]).shutdown();
       case "standby" -> submit(words[1], new OperatorCommand.Standby(scope(words[2])));
-      // move GROUP NODE on MACHINE: the operator's command is entered on MACHINE
       case "move" -> move(words);
       // exchange NODE old|new: whether its next daemon is a release that moves sets only
       case "exchange" -> world().install(machine(words[1]), words[2].equals("new"));
@@ -454,11 +453,12 @@ public final class Scenario {
         .injectFailure(words[1].equals("hang"), Integer.parseInt(words[2]));
   }
 
+  /** move GROUP NODE on MACHINE [for SECONDS]: the command is entered on MACHINE. */
   private void move(String... words) {
+    Duration limit = Duration.ofSeconds(words.length > 6 ? Long.parseLong(words[6]) : 0);
     submit(
         words[4],
-        new OperatorCommand.Move(
-            new GroupName(words[1]), machine(words[2]).name(), Duration.ZERO, ""));
+        new OperatorCommand.Move(new GroupName(words[1]), machine(words[2]).name(), limit, ""));
   }
 
   /** held NODE [GROUP...]: the groups whose disks have a lasting holder there. */

@@ -1,10 +1,14 @@
 package heartbeat4j.daemon.control;
 
+import heartbeat4j.protocol.model.CommandResult;
 import java.time.Duration;
 import java.util.List;
 
 /** The outcome of a control request, as seen by the client. */
 public sealed interface ControlResult {
+  /** Begins the answer to a command that has changed nothing. */
+  String NOTHING_TO_DO = CommandResult.NOTHING_TO_DO;
+
   record Answered(List<String> lines) implements ControlResult {
     public Answered {
       lines = List.copyOf(lines);

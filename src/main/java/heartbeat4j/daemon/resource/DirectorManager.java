@@ -23,6 +23,7 @@ import heartbeat4j.linux.ByteText;
 import heartbeat4j.linux.address.ScriptLocator;
 import heartbeat4j.linux.process.OperatorCommands;
 import heartbeat4j.linux.threads.Threads;
+import heartbeat4j.protocol.model.CommandResult;
 import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.Notice;
 import heartbeat4j.protocol.model.message.Message;
@@ -564,16 +565,18 @@ public final class DirectorManager implements AutoCloseable {
         request.weight() == ControlRequest.Weigh.CONFIGURED
             ? Optional.empty()
             : Optional.of(new WeightOverride(request.weight(), end));
+    String unchanged = CommandResult.NOTHING_TO_DO + request.server() + " has that weight";
     queryAndReply(
         reply,
         director ->
             director
                 .setWeightOverride(request.server(), wanted, mayBegin)
-                .thenApply(matchedServers ->
-                    matchedServers.isEmpty()
+                .thenApply(result ->
+                    result.servers().isEmpty()
                         ? new ControlAnswer.Refused(
                             "no real server " + request.server() + " is configured")
-                        : new ControlAnswer.Ok(matchedServers)));
+                        : new ControlAnswer.Ok(
+                            result.changed() ? result.servers() : List.of(unchanged))));
   }
 
   private void queryAndReply(

@@ -228,7 +228,7 @@ public final class LegacyPeerAdapter extends ForwardingOwnership {
           Body.ClientQuery _,
           Body.ClientAnswer _,
           Body.ClearRequest _,
-          Body.ClearAnswer _,
+          Body.CommandAnswer _,
           Body.MoveRequest _,
           Body.Custom _,
           Body.Unreadable _ -> {}

@@ -5,8 +5,14 @@ import java.util.function.Supplier;
 
 /** The outcome of a command that may be refused. */
 public sealed interface CommandResult {
-  /** The command was carried out or has begun, or its goal was already met. */
+  /** Begins the line by which a script recognises that a command has changed nothing. */
+  String NOTHING_TO_DO = "Nothing to do: ";
+
+  /** The command was carried out or has begun. */
   record Accepted() implements CommandResult {}
+
+  /** The goal of the command, which the text states for the operator, was already reached. */
+  record Unchanged(String state) implements CommandResult {}
 
   /**
    * The command was refused, for a reason that is shown to the operator.
@@ -29,6 +35,6 @@ public sealed interface CommandResult {
   }
 
   default boolean isAccepted() {
-    return this instanceof Accepted;
+    return !(this instanceof Refused);
   }
 }

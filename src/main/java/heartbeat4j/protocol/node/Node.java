@@ -109,7 +109,7 @@ public final class Node implements ClusterView {
   private final HeartbeatBuilder heartbeatBuilder;
   private final HeartbeatSender heartbeatSender;
   private final ScriptMessages scriptMessages;
-  private final ClusterClear clusterClear;
+  private final PeerCommands peerCommands;
   private final OperatorRequests operatorRequests;
   private final ReportCompactor compactor;
   private final RoleNotifier roleNotifier;
@@ -198,7 +198,7 @@ public final class Node implements ClusterView {
     this.drbd = new DrbdGuard(peers(), ownership, assessment, context);
     this.heartbeatSender = newHeartbeatSender(now);
     this.scriptMessages = newScriptMessages();
-    this.clusterClear = new ClusterClear(membership, resources, transmitter, outbox);
+    this.peerCommands = new PeerCommands(membership, resources, transmitter, outbox);
     this.operatorRequests = newOperatorRequests();
     this.predictor = new TakeoverPredictor(membership, outbox);
     this.roleNotifier = new RoleNotifier(policy, resources, condition.checks(), outbox);
@@ -210,7 +210,7 @@ public final class Node implements ClusterView {
 
   private OperatorRequests newOperatorRequests() {
     return new OperatorRequests(
-        ownership, /* fencing= */ ownership, context, ipfail, clusterClear, drbd);
+        ownership, /* fencing= */ ownership, context, ipfail, peerCommands, drbd);
   }
 
   private LocalCondition newLocalCondition(Moment now) {
@@ -427,7 +427,7 @@ public final class Node implements ClusterView {
     roleNotifier.notifyChanges(ownership.isLeaving() && !ownership.phase().isRejoining());
     plannedRestart.evaluate(now);
     // After the planned restart, which may end the process: waiting commands then get their reply.
-    clusterClear.replyIfDue(now, ownership.areHeartbeatsSuspended());
+    peerCommands.replyIfDue(now, ownership.areHeartbeatsSuspended());
     if (!outbox.isProcessEnding()) {
       ipfail.evaluate(now);
     }
@@ -578,8 +578,10 @@ public final class Node implements ClusterView {
         forwardToOwnership(peer, message, Acknowledgement.NONE);
       }
       case Body.CannotRetransmit(long sequence, _) -> peer.receiveWindow().stopRequesting(sequence);
-      case Body.ClearRequest request -> clusterClear.onRequest(policy.get(), peer, request);
-      case Body.ClearAnswer answer -> clusterClear.onAnswer(peer, answer);
+      case Body.ClearRequest request -> peerCommands.onRequest(policy.get(), peer, request);
+      case Body.CommandAnswer answer -> peerCommands.onAnswer(peer, answer);
+      case Body.MoveRequest move when move.request().isPresent() ->
+          operatorRequests.answerForwardedMove(policy.get(), peer, move);
       case Body.RequestNodes _ -> transmitter.sendTo(peer, roster.nodeListReply());
       case Body.ClientQuery query ->
           transmitter.sendTo(peer, ipfail.answerClientQuery(query, clients));
@@ -672,7 +674,7 @@ public final class Node implements ClusterView {
     next = Moment.earlier(next, pingMonitor.wakeAt(stallDetector));
     next = Moment.earlier(next, ipfail.wakeAt());
     next = Moment.earlier(next, plannedRestart.wakeAt());
-    next = Moment.earlier(next, clusterClear.wakeAt());
+    next = Moment.earlier(next, peerCommands.wakeAt());
     next = Moment.earlier(next, commonSilence.wakeAt());
     next = Moment.earlier(next, condition.admin().wakeAt());
     next = Moment.earlier(next, condition.memberChange().wakeAt());
@@ -724,7 +726,7 @@ public final class Node implements ClusterView {
     resources.continueFrom(previous.resources);
     assessment.continueFrom(previous.assessment);
     drbd.continueFrom(previous.drbd);
-    clusterClear.continueFrom(previous.clusterClear);
+    peerCommands.continueFrom(previous.peerCommands);
     roleNotifier.continueFrom(previous.roleNotifier);
     condition.tiebreaker().continueFrom(previous.condition.tiebreaker());
     condition.selfFence().continueFrom(previous.condition.selfFence());

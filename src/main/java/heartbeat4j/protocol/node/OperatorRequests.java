@@ -1,11 +1,13 @@
 package heartbeat4j.protocol.node;
 
 import heartbeat4j.protocol.heartbeat3.Ipfail;
+import heartbeat4j.protocol.membership.Peer;
 import heartbeat4j.protocol.model.AdminSetting;
 import heartbeat4j.protocol.model.CommandResult;
 import heartbeat4j.protocol.model.Holdings;
 import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.message.Body;
 import heartbeat4j.protocol.model.policy.Policy;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupFinder;
@@ -32,7 +34,7 @@ import java.util.function.Function;
 record OperatorRequests(
     MoveCommands ownership,
     FenceSource fencing,
-    ClusterClear clusterClear,
+    PeerCommands peerCommands,
     ConfigConsistency consistency,
     Administration admin,
     MemberChange members,
@@ -45,12 +47,12 @@ record OperatorRequests(
       FenceSource fencing,
       RuleContext context,
       Ipfail ipfail,
-      ClusterClear clusterClear,
+      PeerCommands peerCommands,
       DrbdGuard drbd) {
     this(
         ownership,
         fencing,
-        clusterClear,
+        peerCommands,
         context.consistency(),
         context.condition().admin(),
         context.condition().memberChange(),
@@ -61,6 +63,12 @@ record OperatorRequests(
 
   void executeAndReply(
       Moment now, Policy policy, RequestId request, OperatorCommand operatorCommand) {
+    if (operatorCommand instanceof OperatorCommand.Move move
+        && !move.to().equals(policy.self())
+        && isOnlyOwner(policy, move.to(), move.group())) {
+      peerCommands.forwardToOwner(now, request, move, ownership.areHeartbeatsSuspended());
+      return;
+    }
     boolean moves =
         operatorCommand instanceof OperatorCommand.Standby
             || operatorCommand instanceof OperatorCommand.Takeover
@@ -78,6 +86,26 @@ record OperatorRequests(
     }
   }
 
+  /** Answers the request of {@link PeerCommands#forwardToOwner}, if this node is its target. */
+  void answerForwardedMove(Policy policy, Peer sender, Body.MoveRequest request) {
+    NodeName to = request.to();
+    if (to.equals(policy.self()) && policy.nodes().contains(sender.name())) {
+      Answer answer =
+          isOnlyOwner(policy, to, request.group())
+              ? move(policy, request.group(), to, request.left(), request.reason())
+              : new Answer(/* accepted= */ false, to + " no longer owns the group; see ha status");
+      peerCommands.sendAnswer(
+          sender, request.request().orElseThrow(), answer.accepted(), answer.text());
+    }
+  }
+
+  private boolean isOnlyOwner(Policy policy, NodeName node, GroupName name) {
+    List<Group> found = GroupFinder.findMatches(policy.groups(), name.text());
+    return found.size() == 1
+        && !ownership.usesLegacyProtocol()
+        && List.of(node).equals(ownership.ownersByGroup().get(found.getFirst().name()));
+  }
+
   private Answer dispatch(
       Moment now, Policy policy, RequestId request, OperatorCommand operatorCommand) {
     return switch (operatorCommand) {
@@ -86,19 +114,14 @@ record OperatorRequests(
               ownership.beginHandover(scope, MoveReason.OPERATOR, "an operator requested it"));
       case OperatorCommand.Takeover(String scope) ->
           answerAndOverrideIpfail(ownership.requestTakeover(scope));
-      case OperatorCommand.Move(GroupName name, NodeName to, Duration left, String reason) ->
-          answerAndOverrideIpfail(
-              runOnMatchingGroup(
-                  policy,
-                  name,
-                  it -> ownership.move(new OperatorCommand.Move(it, to, left, reason))));
+      case OperatorCommand.Move it -> move(policy, it.group(), it.to(), it.left(), it.reason());
       case OperatorCommand.Clear(GroupName name) ->
           toAnswer(
               runOnMatchingGroup(
                   policy,
                   name,
                   it ->
-                      clusterClear.begin(
+                      peerCommands.beginClear(
                           now, policy, request, it, ownership.areHeartbeatsSuspended())));
       case OperatorCommand.ConfirmFence(NodeName node) ->
           members.awaitsRemovedNode(node)
@@ -109,6 +132,12 @@ record OperatorRequests(
           answerAndOverrideIpfail(fencing.fences().requestByOperator(now, node));
       case OperatorCommand.Administer command -> runAdminCommand(now, policy, command);
     };
+  }
+
+  private Answer move(Policy policy, GroupName name, NodeName to, Duration left, String reason) {
+    return answerAndOverrideIpfail(
+        runOnMatchingGroup(
+            policy, name, it -> ownership.move(new OperatorCommand.Move(it, to, left, reason))));
   }
 
   /** A name that matches nothing is passed on: a removed group may still be stopping. */
@@ -122,7 +151,7 @@ record OperatorRequests(
 
   /** An accepted command overrides any move that ipfail has requested so far. */
   private Answer answerAndOverrideIpfail(CommandResult result) {
-    if (result.isAccepted()) {
+    if (result instanceof CommandResult.Accepted) {
       ipfail.cancelHandover();
     }
     return toAnswer(result);
@@ -131,6 +160,7 @@ record OperatorRequests(
   private static Answer toAnswer(CommandResult result) {
     return switch (result) {
       case CommandResult.Accepted _ -> new Answer(/* accepted= */ true, "request accepted");
+      case CommandResult.Unchanged(String state) -> Answer.unchanged(state);
       case CommandResult.Refused(String reason, _) -> new Answer(/* accepted= */ false, reason);
     };
   }

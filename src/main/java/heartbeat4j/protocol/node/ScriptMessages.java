@@ -79,6 +79,7 @@ final class ScriptMessages {
         };
     switch (result) {
       case CommandResult.Accepted _ -> ipfail.onScriptCommand(type);
+      case CommandResult.Unchanged _ -> {}
       case CommandResult.Refused(String reason, _) ->
           outbox.log(WARN, "message [%s] ignored: %s".formatted(type, reason));
     }

@@ -135,7 +135,7 @@ final class TwoNodes extends ForwardingOwnership {
           Body.ClientQuery _,
           Body.ClientAnswer _,
           Body.ClearRequest _,
-          Body.ClearAnswer _,
+          Body.CommandAnswer _,
           Body.Custom _,
           Body.Unreadable _ ->
           false;

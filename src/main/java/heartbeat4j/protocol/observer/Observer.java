@@ -212,7 +212,7 @@ public final class Observer {
           Body.ClientQuery _,
           Body.ClientAnswer _,
           Body.ClearRequest _,
-          Body.ClearAnswer _,
+          Body.CommandAnswer _,
           Body.Custom _,
           Body.Unreadable _ -> {}
     }

@@ -118,7 +118,13 @@ public final class VotingOwnership implements OwnershipProtocol {
     this.candidacies = table.candidacies();
     this.resourceSets = new ResourceSets(electorate, candidacies.all(), resources, outbox);
     this.election = new Election(now, voting, candidacies, resources);
-    this.moves = new Moves(table.placementContext(), candidacies::find, transmitter, outbox);
+    this.moves =
+        new Moves(
+            table.placementContext(),
+            candidacies::find,
+            it -> table.placementOf(it).preemption(),
+            transmitter,
+            outbox);
     this.heartbeatReader = new HeartbeatReader(voting, resourceSets, moves, dirtyGroups, context);
     this.fences =
         new Fences(
@@ -277,7 +283,7 @@ public final class VotingOwnership implements OwnershipProtocol {
           Body.ClientQuery _,
           Body.ClientAnswer _,
           Body.ClearRequest _,
-          Body.ClearAnswer _,
+          Body.CommandAnswer _,
           Body.Custom _,
           Body.Unreadable _ -> {}
     }
@@ -347,6 +353,7 @@ public final class VotingOwnership implements OwnershipProtocol {
 
   @Override
   public CommandResult move(Event.OperatorCommand.Move command) {
+    dirtyGroups.markAll();
     return moves.executeMove(now, phase(), command);
   }
 

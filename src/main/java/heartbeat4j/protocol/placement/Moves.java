@@ -1,5 +1,6 @@
 package heartbeat4j.protocol.placement;
 
+import static heartbeat4j.protocol.model.Notice.Level.INFO;
 import static heartbeat4j.protocol.model.Notice.Level.WARN;
 
 import heartbeat4j.protocol.membership.Transmitter;
@@ -34,6 +35,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Function;
 
 /** Validates and executes requests to move groups between live nodes. */
@@ -49,6 +51,7 @@ public final class Moves {
   private final Ranking ranking;
   private final Electorate electorate;
   private final Function<GroupName, Optional<Candidacy>> candidacies;
+  private final Function<Candidacy, Preemption> preemptions;
   private final Transmitter transmitter;
   private final Outbox outbox;
 
@@ -60,12 +63,14 @@ public final class Moves {
   public Moves(
       PlacementContext context,
       Function<GroupName, Optional<Candidacy>> candidacies,
+      Function<Candidacy, Preemption> preemptions,
       Transmitter transmitter,
       Outbox outbox) {
     this.voting = context.voting();
     this.electorate = voting.electorate();
     this.ranking = context.ranking();
     this.candidacies = candidacies;
+    this.preemptions = preemptions;
     this.transmitter = transmitter;
     this.outbox = outbox;
   }
@@ -261,6 +266,11 @@ public final class Moves {
           "%s cannot own group %s; its line in haresources does not list that node"
               .formatted(command.to(), command.group()));
     }
+    if (phase.isStable()
+        && command.to().equals(electorate.self())
+        && electorate.ownersOf(now, candidacy.claim()).equals(List.of(command.to()))) {
+      return keep(now, candidacy, command);
+    }
     Optional<String> refusal = moveRefusal(now, phase, candidacy, command.to());
     if (refusal.isPresent()) {
       return CommandResult.refused(refusal.get());
@@ -273,18 +283,37 @@ public final class Moves {
     return CommandResult.accepted();
   }
 
+  /** A move to the owner keeps the group there, as if that move had brought it. */
+  private CommandResult keep(Moment now, Candidacy group, Event.OperatorCommand.Move command) {
+    NodeName self = electorate.self();
+    // Maintenance is no obstacle, because nothing moves.
+    Optional<String> refusal =
+        adminRefusal(List.of(), Optional.of(self))
+            .or(() -> requiredCheckRefusal(List.of(group.claim()), self));
+    if (refusal.isPresent()) {
+      return CommandResult.refused(refusal.get());
+    }
+    boolean cancelled = waiting.remove(group) != null;
+    if (!preemptions.apply(group).keep(now, command.left()) && !cancelled) {
+      return new CommandResult.Unchanged("%s owns group %s".formatted(self, command.group()));
+    }
+    outbox.logDecision(INFO, "Keeping " + group.bundle() + " here", "an operator requested it");
+    return CommandResult.accepted();
+  }
+
   /** Sends one request per part, since the owner may hold the parts separately. */
   private void sendMoveRequests(
       Candidacy candidacy, NodeName to, Duration lifetime, String reason) {
     for (GroupName part : candidacy.bundle().parts()) {
-      transmitter.send(new Body.MoveRequest(part, to, lifetime, reason));
+      transmitter.send(new Body.MoveRequest(part, to, lifetime, reason, OptionalLong.empty()));
     }
   }
 
   /** Requests a part without which this node cannot take what a peer is handing over. */
   public void requestOmittedBundlePart(GroupName part, Handover handover) {
     String reason = "it shares a resource with a group that moves";
-    transmitter.send(new Body.MoveRequest(part, handover.to(), handover.left(), reason));
+    transmitter.send(
+        new Body.MoveRequest(part, handover.to(), handover.left(), reason, OptionalLong.empty()));
   }
 
   /**

@@ -62,14 +62,37 @@ public final class Preemption {
     awaitingFirstStart = handover.isPresent();
     toleratedAdvantage = 0;
     if (handover.filter(Handover::manual).isPresent()) {
-      Duration limit = handover.orElseThrow().left();
-      holdForManualMove(now, limit.isPositive() ? now.plus(limit) : Moment.NEVER);
+      holdForManualMove(now, endOfMove(now, handover.orElseThrow().left()));
     }
+  }
+
+  private static Moment endOfMove(Moment now, Duration limit) {
+    return limit.isPositive() ? now.plus(limit) : Moment.NEVER;
   }
 
   /** This node owns the group through a manual move, which may precede a restart. */
   void holdForManualMove(Moment now, Moment moveEnd) {
     awaitingFirstStart = true;
+    hold(now, moveEnd);
+  }
+
+  /** Handles a manual move to this owner. Returns false if the group would stay anyway. */
+  boolean keep(Moment now, Duration limit) {
+    boolean wouldFailBack =
+        manualMoveEnd()
+            .map(it -> !it.equals(Moment.NEVER))
+            .orElse(manualPlacement.isExpired() || isAutoFailbackOn());
+    boolean preferred = claim.bundle().preferredNode().equals(electorate.self());
+    boolean changes =
+        (!preferred && (wouldFailBack || limit.isPositive()))
+            || bestPeerHealthAdvantage(now) > toleratedAdvantage;
+    if (changes) {
+      hold(now, endOfMove(now, limit));
+    }
+    return changes;
+  }
+
+  private void hold(Moment now, Moment moveEnd) {
     manualPlacement.holdUntil(moveEnd);
     toleratedAdvantage = bestPeerHealthAdvantage(now);
     wasUnhealthy = health.isUnhealthyWithoutColocation(claim);

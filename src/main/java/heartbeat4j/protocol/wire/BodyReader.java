@@ -45,7 +45,10 @@ final class BodyReader {
           new Body.ClearRequest(
               map.requiredHex("request"), new GroupName(map.requiredNonEmptyText("group")));
       case "h4j_cleared" ->
-          new Body.ClearAnswer(map.requiredHex("request"), map.requiredText("result"));
+          new Body.CommandAnswer(
+              map.requiredHex("request"),
+              !map.optionalFlag("refused").orElse(false),
+              map.requiredText("result"));
       case "shutdone" -> readShutdownDone(map);
       case "stonith" -> new Body.FenceReport(map.requiredText("node"), map.requiredText("result"));
       case "ip-request" -> new Body.GroupRequest(map.requiredText("ipaddr"));
@@ -147,7 +150,8 @@ final class BodyReader {
         new GroupName(group),
         NodeName.of(to),
         Duration.ofMillis(remainingMillis),
-        map.optionalText("reason").orElse(""));
+        map.optionalText("reason").orElse(""),
+        map.optionalHex("request"));
   }
 
   private static Body readShutdownDone(FieldMap map) {

@@ -6,7 +6,6 @@ import heartbeat4j.protocol.model.Holdings;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.message.Body;
 import heartbeat4j.protocol.model.resource.GroupName;
-import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -36,7 +35,7 @@ final class BodyWriter {
       case Body.TakeoverRequest _ -> "hb_takeover";
       case Body.MoveRequest _ -> "h4j_move";
       case Body.ClearRequest _ -> "h4j_clear";
-      case Body.ClearAnswer _ -> "h4j_cleared";
+      case Body.CommandAnswer _ -> "h4j_cleared";
       case Body.ShutdownDone _ -> "shutdone";
       case Body.FenceReport _ -> "stonith";
       case Body.GroupRequest _ -> "ip-request";
@@ -77,7 +76,7 @@ final class BodyWriter {
           Body.ClientQuery _,
           Body.ClientAnswer _,
           Body.ClearRequest _,
-          Body.ClearAnswer _,
+          Body.CommandAnswer _,
           Body.Custom _,
           Body.Unreadable _ ->
           writer.addText("t", type).addDestination().writeBody(body);
@@ -100,15 +99,21 @@ final class BodyWriter {
       case Body.AskResources(Holdings scope, Body.AskResources.Step step) ->
           addText("rsc_hold", scope.word()).addText("info", wireName(step));
       case Body.TakeoverRequest(String scope) -> addText("rsc_hold", scope);
-      case Body.MoveRequest(GroupName group, NodeName to, Duration remaining, String reason) ->
-          addText("group", group.text())
-              .addText("to", to.text())
-              .addHex("millis", remaining.toMillis())
-              .addText("reason", reason);
+      case Body.MoveRequest move -> {
+        addText("group", move.group().text())
+            .addText("to", move.to().text())
+            .addHex("millis", move.left().toMillis())
+            .addText("reason", move.reason());
+        move.request().ifPresent(it -> addHex("request", it));
+      }
       case Body.ClearRequest(long request, GroupName group) ->
           addHex("request", request).addText("group", group.text());
-      case Body.ClearAnswer(long request, String result) ->
-          addHex("request", request).addText("result", result);
+      case Body.CommandAnswer(long request, boolean accepted, String result) -> {
+        addHex("request", request).addText("result", result);
+        if (!accepted) {
+          addFlag("refused", true);
+        }
+      }
       case Body.ShutdownDone _ -> addText("st", "dead");
       case Body.FenceReport(String node, String result) ->
           addText("node", node).addText("result", result);

@@ -70,7 +70,7 @@ public final class EncryptedFields {
         : REQUEST_TEXTS.contains(field.name())
             && (body instanceof Body.MoveRequest
                 || body instanceof Body.ClearRequest
-                || body instanceof Body.ClearAnswer);
+                || body instanceof Body.CommandAnswer);
   }
 
   /** The fields before their encryption; empty if none is encrypted with a key of the ring. */

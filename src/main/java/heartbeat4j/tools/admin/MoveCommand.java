@@ -19,11 +19,12 @@ import picocli.CommandLine.Spec;
     description = {
       "Move a resource group to a node.",
       "The group stays there until that node fails or shuts down, or until --for expires."
-          + " No permanent constraint is created."
+          + " No permanent constraint is created. A move to the present owner keeps the group"
+          + " there too, and replaces the time of an earlier --for."
     },
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
-      " 0:the handover was requested; with --wait: the group is running on NODE",
+      " 0:the move was requested, or NODE owns the group; with --wait: it is running on NODE",
       " 1:refused or failed, or heartbeat is not running",
       " 2:invalid arguments",
       "12:the daemon did not respond within 5 s"

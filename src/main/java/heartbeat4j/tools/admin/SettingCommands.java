@@ -3,6 +3,7 @@ package heartbeat4j.tools.admin;
 import heartbeat4j.daemon.control.ControlClient;
 import heartbeat4j.daemon.control.DaemonEndpoint;
 import heartbeat4j.daemon.control.RuntimePaths;
+import heartbeat4j.protocol.model.CommandResult;
 import heartbeat4j.protocol.model.status.NodeStatus;
 import heartbeat4j.protocol.model.status.SettingKind;
 import heartbeat4j.protocol.model.status.StatusDocument;
@@ -334,7 +335,7 @@ public final class SettingCommands {
       List<String> disabled =
           WaitGoals.groupsMatching(status, it -> status.admin().disabled().contains(it.name()));
       if (disabled.isEmpty()) {
-        spec.commandLine().getOut().println("no group is disabled");
+        spec.commandLine().getOut().println(CommandResult.NOTHING_TO_DO + "no group is disabled");
       }
       return enable(disabled);
     }

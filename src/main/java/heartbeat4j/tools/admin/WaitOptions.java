@@ -53,13 +53,8 @@ final class WaitOptions {
         new ProgressReporter(daemon, out::println, reason -> err.println("ha: " + reason));
     Supplier<ExitCode> command =
         () -> {
-          for (OperatorRequest request : checked) {
-            ExitCode code = RequestSender.send(request, daemon, out, err);
-            if (code != ExitCode.OK) {
-              return code;
-            }
-          }
-          return onAccepted.apply(progress, err);
+          ExitCode code = RequestSender.sendAll(checked, daemon, out, err);
+          return code == ExitCode.OK ? onAccepted.apply(progress, err) : code;
         };
     boolean shouldWait =
         (wait || !timeout.isEmpty())

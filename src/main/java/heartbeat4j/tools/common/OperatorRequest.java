@@ -10,7 +10,7 @@ public sealed interface OperatorRequest {
   /**
    * A valid request.
    *
-   * @param printResponse whether to print the daemon's response
+   * @param printResponse whether to print the daemon's response even after a change
    */
   record Valid(ControlRequest request, boolean printResponse) implements OperatorRequest {}
 

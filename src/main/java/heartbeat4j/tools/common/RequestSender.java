@@ -6,6 +6,8 @@ import heartbeat4j.daemon.control.ControlResult;
 import heartbeat4j.daemon.control.DaemonEndpoint;
 import heartbeat4j.daemon.control.RuntimePaths;
 import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import picocli.CommandLine.Model.CommandSpec;
@@ -23,6 +25,20 @@ public final class RequestSender {
     return send(operatorRequest, daemon, out, err).number();
   }
 
+  /** Sends the requests until one fails. There is nothing to do only if that holds for each. */
+  public static ExitCode sendAll(
+      List<OperatorRequest> requests, DaemonEndpoint daemon, PrintWriter out, PrintWriter err) {
+    StringWriter responses = new StringWriter();
+    ExitCode code = ExitCode.OK;
+    for (int i = 0; i < requests.size() && code == ExitCode.OK; i++) {
+      code = send(requests.get(i), daemon, new PrintWriter(responses), err);
+    }
+    String text = responses.toString();
+    boolean unchanged = text.lines().allMatch(it -> it.startsWith(ControlResult.NOTHING_TO_DO));
+    out.append(unchanged ? text : text.replace(ControlResult.NOTHING_TO_DO, "")).flush();
+    return code;
+  }
+
   /** Sends the request, prints the response or the error, and returns the exit code. */
   public static ExitCode send(
       OperatorRequest operatorRequest, DaemonEndpoint daemon, PrintWriter out, PrintWriter err) {
@@ -37,7 +53,9 @@ public final class RequestSender {
               handleResult(
                   daemon.send(request),
                   answer -> {
-                    answer.lines().stream().filter(_ -> printResponse).forEach(out::println);
+                    answer.lines().stream()
+                        .filter(it -> printResponse || it.startsWith(ControlResult.NOTHING_TO_DO))
+                        .forEach(out::println);
                     return ExitCode.OK;
                   },
                   onError);

@@ -298,8 +298,11 @@ public sealed interface Body {
    * {@code h4j_move}, heartbeat4j only: an operator's request to move a group.
    *
    * @param left how long the group should stay there; zero means indefinitely
+   * @param request from 5.0.0 on, if the target owns the group: a number that its answer repeats
    */
-  record MoveRequest(GroupName group, NodeName to, Duration left, String reason) implements Body {}
+  record MoveRequest(
+      GroupName group, NodeName to, Duration left, String reason, OptionalLong request)
+      implements Body {}
 
   /**
    * {@code h4j_clear}, from 4.4.0 on: an operator's request to clear a group's failures.
@@ -308,8 +311,8 @@ public sealed interface Body {
    */
   record ClearRequest(long request, GroupName group) implements Body {}
 
-  /** {@code h4j_cleared}: the answer, with a phrase for the operator that says what was cleared. */
-  record ClearAnswer(long request, String result) implements Body {}
+  /** {@code h4j_cleared}: the answer to a numbered request, with a phrase for the operator. */
+  record CommandAnswer(long request, boolean accepted, String result) implements Body {}
 
   /** {@code shutdone}: the sender has released everything and is shutting down. */
   record ShutdownDone() implements Body {}
@@ -356,7 +359,7 @@ public sealed interface Body {
           TakeoverRequest _,
           MoveRequest _,
           ClearRequest _,
-          ClearAnswer _,
+          CommandAnswer _,
           ShutdownDone _,
           FenceReport _,
           GroupRequest _,

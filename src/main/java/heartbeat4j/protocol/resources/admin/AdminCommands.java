@@ -3,6 +3,7 @@ package heartbeat4j.protocol.resources.admin;
 import heartbeat4j.protocol.model.AdminSetting;
 import heartbeat4j.protocol.model.AdminSetting.Kind;
 import heartbeat4j.protocol.model.AdminSetting.SettingKey;
+import heartbeat4j.protocol.model.CommandResult;
 import heartbeat4j.protocol.model.Durations;
 import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeName;
@@ -25,7 +26,11 @@ import java.util.TreeSet;
 public record AdminCommands(Policy policy, boolean sameFiles, Administration admin) {
 
   /** The text is what the command has done, or why it is refused. */
-  public record Answer(boolean accepted, String text) {}
+  public record Answer(boolean accepted, String text) {
+    public static Answer unchanged(String state) {
+      return new Answer(/* accepted= */ true, CommandResult.NOTHING_TO_DO + state);
+    }
+  }
 
   /**
    * Applies the command unless it is refused.
@@ -55,12 +60,43 @@ public record AdminCommands(Policy policy, boolean sameFiles, Administration adm
             .withMoreResources(
                 line.map(it -> settingScopes().resourcesInScope(command.kind(), it))
                     .orElseGet(TreeSet::new));
-    if (command.on()) {
-      admin.applyLocalSetting(now, setting);
-    } else {
-      endSetting(now, setting, line, command);
+    boolean reached = isReached(now, setting, line);
+    // It is stored all the same while a member may have the opposite setting, which must lose.
+    if (!reached || !admin.haveAllPeersSameSettings()) {
+      if (command.on()) {
+        admin.applyLocalSetting(now, setting);
+      } else {
+        endSetting(now, setting, line, command);
+      }
     }
-    return new Answer(/* accepted= */ true, admin.describeSetting(key.get(), command.on()));
+    return reached
+        ? Answer.unchanged(admin.describeSetting(key.get(), command.on(), /* changed= */ false))
+        : new Answer(
+            /* accepted= */ true,
+            admin.describeSetting(key.get(), command.on(), /* changed= */ true));
+  }
+
+  /** A time limit, whether present or requested, is always replaced. */
+  private boolean isReached(Moment now, AdminSetting wanted, Optional<Group> line) {
+    List<AdminSetting> active = activeSettings(now, wanted.key().kind());
+    if (wanted.on()) {
+      return wanted.left().isEmpty()
+          && active.stream()
+              .filter(it -> it.key().equals(wanted.key()) && it.left().isEmpty())
+              .anyMatch(it -> it.resources().equals(wanted.resources()));
+    }
+    return active.stream()
+        .noneMatch(it ->
+            it.key().equals(wanted.key())
+                || isOrphan(it)
+                || (line.isPresent() && isEndedWithLine(it, line.get())));
+  }
+
+  /** Settings of groups that a reload has removed would otherwise be listed forever. */
+  private boolean isOrphan(AdminSetting setting) {
+    return sameFiles
+        && setting.key().isForGroup()
+        && settingScopes().targets().linesCoveredBy(setting).isEmpty();
   }
 
   /**
@@ -103,7 +139,6 @@ public record AdminCommands(Policy policy, boolean sameFiles, Administration adm
         active.stream().filter(it -> line.isPresent() && isEndedWithLine(it, line.get())).toList();
     // A remainder may replace one of these, so the line's own setting takes over the probes.
     List<String> covered = covering.stream().flatMap(it -> it.resources().stream()).toList();
-    // Store "off" even if it is already off here: a node that is down may have it on.
     admin.applyLocalSetting(now, off.withMoreResources(covered));
     List<AdminSetting> remainders =
         covering.stream()
@@ -119,12 +154,7 @@ public record AdminCommands(Policy policy, boolean sameFiles, Administration adm
               : mergeWithExisting(now, remainder));
     }
     for (AdminSetting other : active) {
-      // Settings of groups that a reload has removed would otherwise be listed forever.
-      boolean orphan =
-          sameFiles
-              && other.key().isForGroup()
-              && settingScopes().targets().linesCoveredBy(other).isEmpty();
-      if ((orphan || covering.contains(other)) && !replaced.contains(other.key())) {
+      if ((isOrphan(other) || covering.contains(other)) && !replaced.contains(other.key())) {
         admin.applyLocalSetting(now, newSetting(other.key(), command));
       }
     }

@@ -197,7 +197,7 @@ public final class Administration {
           before.map(it -> it.asExpired().formatRow()).equals(Optional.of(setting.formatRow()));
       outbox.logDecision(
           INFO,
-          describeSetting(key, setting.on()),
+          describeSetting(key, setting.on(), /* changed= */ true),
           expired ? endReason(timed) : describeOrigin(setting));
     }
   }
@@ -218,14 +218,15 @@ public final class Administration {
   }
 
   /** As in "Node bob is in standby". */
-  String describeSetting(SettingKey key, boolean on) {
+  String describeSetting(SettingKey key, boolean on, boolean changed) {
+    String noMaintenance = changed ? " leaves maintenance" : " has no maintenance to end";
     String subject =
         key.kind() == Kind.STANDBY
             ? "Node " + key.target()
             : key.isForGroup() ? "Group " + targetName(key) : "The cluster";
     return subject
         + switch (key.kind()) {
-          case MAINTENANCE -> on ? " is in maintenance" : " leaves maintenance";
+          case MAINTENANCE -> on ? " is in maintenance" : noMaintenance;
           case STANDBY -> on ? " is in standby" : " is online";
           case DISABLED -> on ? " is disabled" : " is enabled";
         };
@@ -396,6 +397,10 @@ public final class Administration {
 
   private boolean hasUnconfirmedSettings(Peer peer) {
     return !peer.hasBeenSeen() || hasDifferentSettings(peer);
+  }
+
+  boolean haveAllPeersSameSettings() {
+    return peers.stream().allMatch(it -> it.isAlive() && !hasUnconfirmedSettings(it));
   }
 
   private boolean hasDifferentSettings(Peer peer) {

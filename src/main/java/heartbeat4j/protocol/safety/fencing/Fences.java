@@ -526,7 +526,10 @@ public final class Fences {
                     || voting.needsManualFenceConfirm(it)
                     || (it.peer().isDead() && isUnaccounted(it)));
     if (member.isEmpty()) {
-      return FenceLog.noPendingFenceRefusal(node);
+      return electorate.findPeer(node).map(PeerOwnershipState::state).orElse(null)
+              instanceof PeerState.Off off
+          ? new CommandResult.Unchanged(node + " " + off.evidence().describe())
+          : FenceLog.noPendingFenceRefusal(node);
     }
     ManualConfirmation.log(outbox, node);
     broadcastResult(node, FenceResult.Verdict.OK);

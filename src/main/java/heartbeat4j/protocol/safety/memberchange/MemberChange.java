@@ -403,7 +403,7 @@ public final class MemberChange {
     if (!ledger.isChanging()
         && !ledger.hasOwnerWithOtherSettings()
         && ledger.peersOmittingThisNode().isEmpty()) {
-      return CommandResult.refused(
+      return new CommandResult.Unchanged(
           "this node remembers no other cluster settings than those in ha.cf");
     }
     for (NodeName node : unaccountedNodes()) {

@@ -15,25 +15,34 @@ import heartbeat4j.protocol.model.step.Event.OperatorCommand;
 import heartbeat4j.protocol.model.step.Outbox;
 import heartbeat4j.protocol.model.step.RequestId;
 import heartbeat4j.protocol.resources.ResourceTable;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Carries out {@code ha clear} on all nodes, and replies with the result of each. A node may clear
- * its failures at any time, so a late request does no harm, and no agreement is needed.
+ * Passes an operator's command on to peers, and replies with their answers: {@code ha clear} to all
+ * of them, and {@code ha move} to a target that already owns the group. Neither needs agreement,
+ * and a late request does no harm.
  */
-final class ClusterClear {
+final class PeerCommands {
   /** A longer result is cut off, so that it fits into a packet. */
   private static final int RESULT_LENGTH_MAX = 300;
 
+  private static final Duration WAIT = OperatorCommand.Clear.ANSWER_TIMEOUT;
+
   /** A command that waits for answers; the result of an awaited peer says that it gave none. */
   private record Pending(
-      RequestId request, Moment deadline, Set<NodeName> awaited, Map<NodeName, String> results) {}
+      RequestId request,
+      Moment deadline,
+      Set<NodeName> awaited,
+      Map<NodeName, String> results,
+      boolean move) {}
 
   private final Membership membership;
   private final ResourceTable resources;
@@ -43,7 +52,7 @@ final class ClusterClear {
   /** In the order of their deadlines. */
   private final List<Pending> pending = new ArrayList<>();
 
-  ClusterClear(
+  PeerCommands(
       Membership membership, ResourceTable resources, Transmitter transmitter, Outbox outbox) {
     this.membership = membership;
     this.resources = resources;
@@ -57,7 +66,7 @@ final class ClusterClear {
    *
    * @param silent this node has suspended its heartbeats, and sends nothing else either
    */
-  CommandResult begin(
+  CommandResult beginClear(
       Moment now, Policy policy, RequestId request, GroupName group, boolean silent) {
     String cleared = describeClearing(group);
     CommandResult result = resources.clearFailures(group);
@@ -82,17 +91,31 @@ final class ClusterClear {
     if (!awaited.isEmpty()) {
       transmitter.send(new Body.ClearRequest(request.number(), group));
     }
-    pending.add(
-        new Pending(request, now.plus(OperatorCommand.Clear.ANSWER_TIMEOUT), awaited, results));
+    pending.add(new Pending(request, now.plus(WAIT), awaited, results, /* move= */ false));
     return result;
+  }
+
+  /** Only the owner knows whether it would keep the group, so its answer is the reply. */
+  void forwardToOwner(Moment now, RequestId request, OperatorCommand.Move move, boolean silent) {
+    OptionalLong number = OptionalLong.of(request.number());
+    if (!silent) {
+      transmitter.send(
+          new Body.MoveRequest(move.group(), move.to(), move.left(), move.reason(), number));
+    }
+    Map<NodeName, String> results = new TreeMap<>();
+    results.put(move.to(), "it has not confirmed that it keeps the group; see ha status");
+    pending.add(new Pending(request, now.plus(WAIT), results.keySet(), results, /* move= */ true));
+  }
+
+  void sendAnswer(Peer to, long request, boolean accepted, String result) {
+    transmitter.sendTo(to, new Body.CommandAnswer(request, accepted, result));
   }
 
   void onRequest(Policy policy, Peer sender, Body.ClearRequest request) {
     if (policy.nodes().contains(sender.name()) && !policy.quorum().isWitness(policy.self())) {
       String cleared = describeClearing(request.group());
       boolean known = resources.clearFailures(request.group()).isAccepted();
-      transmitter.sendTo(
-          sender, new Body.ClearAnswer(request.request(), known ? cleared : "has no such group"));
+      sendAnswer(sender, request.request(), true, known ? cleared : "has no such group");
     }
   }
 
@@ -104,11 +127,19 @@ final class ClusterClear {
         : "cleared " + failures.substring(0, Math.min(failures.length(), RESULT_LENGTH_MAX));
   }
 
-  void onAnswer(Peer sender, Body.ClearAnswer answer) {
-    for (Pending command : pending) {
-      if (command.request().number() == answer.request()
-          && command.awaited().remove(sender.name())) {
-        command.results().put(sender.name(), ControlCharacters.toSpaces(answer.result()));
+  void onAnswer(Peer sender, Body.CommandAnswer answer) {
+    String text = ControlCharacters.toSpaces(answer.result());
+    for (Pending command : List.copyOf(pending)) {
+      if (command.request().number() != answer.request()
+          || !command.awaited().contains(sender.name())) {
+        continue;
+      }
+      if (command.move()) {
+        pending.remove(command);
+        outbox.addBeforeExitOrRejoin(new Action.Reply(command.request(), answer.accepted(), text));
+      } else {
+        command.awaited().remove(sender.name());
+        command.results().put(sender.name(), text);
       }
     }
   }
@@ -129,8 +160,7 @@ final class ClusterClear {
             command.results().entrySet().stream()
                 .map(it -> it.getKey() + ": " + it.getValue())
                 .collect(Collectors.joining("\n"));
-        outbox.addBeforeExitOrRejoin(
-            new Action.Reply(command.request(), /* accepted= */ true, text));
+        outbox.addBeforeExitOrRejoin(new Action.Reply(command.request(), !command.move(), text));
       }
     }
   }
@@ -140,7 +170,7 @@ final class ClusterClear {
   }
 
   /** A reload of the members can begin a new generation while a command waits. */
-  void continueFrom(ClusterClear previous) {
+  void continueFrom(PeerCommands previous) {
     pending.addAll(previous.pending);
   }
 }
