@@ -30,16 +30,26 @@ record FileValidator(Path directory, DaemonEndpoint daemon) {
     if (!errors.isEmpty()
         || !(files.result() instanceof ConfigResult.Accepted(Configuration changed, _, _, _))) {
       return new NodeFiles.Validation(
-          errors, warnings, List.of(), List.of(), List.of(), Optional.empty(), false, false);
+          errors,
+          warnings,
+          List.of(),
+          List.of(),
+          List.of(),
+          Optional.empty(),
+          false,
+          false,
+          List.of());
     }
     List<String> missing = findMissing(changed.policy(), files);
     Optional<PlanInput> running = queryDaemon();
+    List<String> restarts =
+        running.map(it -> it.startup().restartRequiredWarnings(changed)).orElse(List.of());
     running.ifPresent(input -> {
       Policy policy = input.snapshot().policy();
       ConfigReader.findReloadError(directory, files.result(), policy)
           .ifPresent(it -> errors.add(it.toString()));
       input.startup().reloadRefusal(changed, input.watchdogOpen()).ifPresent(errors::add);
-      warnings.addAll(input.startup().restartRequiredWarnings(changed));
+      warnings.addAll(restarts);
       missing.removeAll(findMissing(policy, files));
     });
     return new NodeFiles.Validation(
@@ -50,7 +60,8 @@ record FileValidator(Path directory, DaemonEndpoint daemon) {
         changed.media().stream().flatMap(it -> NodeLink.of(it).stream()).toList(),
         Optional.of(changed.guarantee()),
         changed.nodes().size() > 2 && changed.quorum().required(),
-        running.map(it -> hasLoaded(it, changed)).orElse(true));
+        running.map(it -> hasLoaded(it, changed)).orElse(true),
+        restarts);
   }
 
   private static List<String> texts(StagedConfig files, Predicate<Problem> filter) {

@@ -82,6 +82,11 @@ public final class LocalNodeSettings implements NodeSettings {
   }
 
   @Override
+  public boolean needsReload(String database, boolean primaryRestarts) {
+    return steps.call(database, () -> changeOf(database).needsReload(primaryRestarts));
+  }
+
+  @Override
   public List<String> reloadServer(String database) {
     return steps.call(database, changeOf(database)::reload);
   }

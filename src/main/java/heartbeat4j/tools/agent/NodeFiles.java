@@ -3,6 +3,7 @@ package heartbeat4j.tools.agent;
 import heartbeat4j.config.model.Guarantee;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 /** A node's configuration files. A name is absolute, or relative to the directory of ha.cf. */
@@ -14,6 +15,7 @@ public interface NodeFiles {
    * @param missing what the node lacks to start a resource, unless its daemon lacks that already
    * @param warningsAboutMissing the warnings that repeat one of these
    * @param loaded false if a reload would change the daemon's nodes, groups or timing
+   * @param restarts those of the warnings that ask for a restart; version 4.5.0 omits them
    */
   record Validation(
       List<String> errors,
@@ -23,7 +25,12 @@ public interface NodeFiles {
       List<NodeLink> links,
       Optional<Guarantee> guarantee,
       boolean needsMajority,
-      boolean loaded) {}
+      boolean loaded,
+      List<String> restarts) {
+    public Validation {
+      restarts = Objects.requireNonNullElse(restarts, List.of());
+    }
+  }
 
   /**
    * The files that one installation has replaced.

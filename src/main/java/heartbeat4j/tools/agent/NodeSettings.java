@@ -34,6 +34,12 @@ public interface NodeSettings {
   /** Puts back the files that this agent has replaced. */
   void restoreShared(String database, Managed managed);
 
+  /**
+   * Whether the server has yet to load a file, or is a primary that would drop inherited limits for
+   * a restart. Nodes with version 4.5.0 refuse it.
+   */
+  boolean needsReload(String database, boolean primaryRestarts);
+
   /** Returns why the cluster's own sessions are refused afterwards, if they are. */
   List<String> reloadServer(String database);
 

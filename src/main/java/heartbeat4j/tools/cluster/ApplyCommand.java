@@ -18,10 +18,7 @@ import picocli.CommandLine.Option;
           + " previous files. A node that has missed a change gets the newer files"
           + " instead of overwriting them."
     })
-public final class ApplyCommand extends ClusterCommand {
-  @Option(names = "--dry-run", description = "Show and validate, but change nothing.")
-  private boolean dryRun;
-
+public final class ApplyCommand extends ReportingCommand {
   @Option(
       names = "--force",
       description = "Continue despite a reported risk, such as a missing resource script.")

@@ -46,11 +46,7 @@ final class ChangeRecorder {
 
   /** Call before the files are installed. The source comes first, so it never looks outdated. */
   void prepare(boolean undo) {
-    Change change =
-        base.filter(it -> !undo && nodes.stream().noneMatch(node -> departs(node, it)))
-            // Only a new change ends the wait for files that no reachable node has.
-            .filter(_ -> !OfflineMembers.areAllOutdated(nodes))
-            .orElseGet(() -> newChange(undo));
+    Change change = findContinuedChange().filter(_ -> !undo).orElseGet(() -> newChange(undo));
     nodes.stream()
         .filter(it -> !it.lastChange().equals(Optional.of(change)))
         .filter(it -> !staysOutdated(it))
@@ -63,6 +59,17 @@ final class ChangeRecorder {
                     filesAfter(it),
                     undo ? Map.of() : filesBefore(it),
                     replacedChecksums(it))));
+  }
+
+  private Optional<Change> findContinuedChange() {
+    return base.filter(it -> nodes.stream().noneMatch(node -> departs(node, it)))
+        // Only a new change ends the wait for files that no reachable node has.
+        .filter(_ -> !OfflineMembers.areAllOutdated(nodes));
+  }
+
+  boolean isRecordedEverywhere() {
+    return findContinuedChange().isPresent()
+        && nodes.stream().allMatch(it -> it.lastChange().equals(base));
   }
 
   /** {@code ha_propagate} copies too little to bring a node up to date. */

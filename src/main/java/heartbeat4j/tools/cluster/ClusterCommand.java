@@ -34,7 +34,7 @@ public abstract class ClusterCommand implements Callable<Integer> {
   /** See {@link CommandProgress#CommandProgress}. */
   private static final Duration SIGNAL_WAIT_MAX = Duration.ofSeconds(1);
 
-  @Spec private CommandSpec spec;
+  @Spec CommandSpec spec;
   @Mixin private SshConnector connector;
 
   @Option(
@@ -50,13 +50,15 @@ public abstract class ClusterCommand implements Callable<Integer> {
     // The JVM runs this hook on INT, TERM and HUP, and then exits with 128 plus the signal.
     Thread hook = Threads.unstarted("interruption", () -> reportInterruption(progress));
     Runtime.getRuntime().addShutdownHook(hook);
-    try (Coordinator coordinator =
-        new Coordinator(
-            progress, spec.commandLine().getOut(), this::confirm, ClusterCommand::pause)) {
+    Coordinator coordinator =
+        new Coordinator(progress, textOutput(), this::confirm, ClusterCommand::pause);
+    try (coordinator) {
       run(coordinator);
+      printReport(coordinator.report, Optional.empty());
       return ExitCode.OK.number();
     } catch (NodeException e) {
       printError(e.getMessage());
+      printReport(coordinator.report, Optional.of(e));
       return ExitCode.FAILURE.number();
     } catch (CancellationException _) {
       return ExitCode.FAILURE.number();
@@ -64,6 +66,13 @@ public abstract class ClusterCommand implements Callable<Integer> {
       removeUnlessRunning(hook);
     }
   }
+
+  PrintWriter textOutput() {
+    return spec.commandLine().getOut();
+  }
+
+  /** Called last, unless the arguments are invalid or a signal ends the command. */
+  void printReport(CommandReport report, Optional<NodeException> failure) {}
 
   private static void removeUnlessRunning(Thread hook) {
     try {

@@ -25,7 +25,11 @@ record ClusterCreation(Coordinator coordinator, InitialFiles files, boolean forc
   void run() {
     CreationCheck.Result plan = new CreationCheck(coordinator, files, force).run();
     List<ClusterNode> nodes = plan.nodes();
-    printPlan(plan.files(), nodes);
+    if (new Rollout(coordinator, nodes).isRunningEverywhere()) {
+      coordinator.printNothingToDo("the cluster exists, and has these resources");
+    } else {
+      printPlan(plan.files(), nodes);
+    }
     coordinator.confirm();
     // A node that gets a new key begins a new cluster.
     nodes.stream()

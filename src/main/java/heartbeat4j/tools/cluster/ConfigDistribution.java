@@ -55,6 +55,11 @@ public record ConfigDistribution(Coordinator coordinator, Set<Mode> modes) {
     review(rollout, trial, nodes, offline, risks);
     DatabaseRemoval removal = new DatabaseRemoval(coordinator, nodes);
     removal.printWarnings();
+    if (!has(Mode.UNDO) && rollout.isInEffect()) {
+      coordinator.printNothingToDo("the nodes have the same files, and no edit is left to load");
+    } else {
+      rollout.reportReloads();
+    }
     if (has(Mode.DRY_RUN)) {
       coordinator.print("Dry run: nothing was changed");
       return;

@@ -1,6 +1,7 @@
 package heartbeat4j.tools.cluster;
 
 import heartbeat4j.config.ConfigFiles;
+import heartbeat4j.protocol.model.CommandResult;
 import heartbeat4j.tools.agent.NodeFile;
 import heartbeat4j.tools.remote.Connector;
 import heartbeat4j.tools.remote.NodeException;
@@ -21,6 +22,8 @@ public final class Coordinator implements AutoCloseable {
   /** Enough for the sessions of an interrupted command to end; then the command is refused. */
   private static final int LOCK_POLLS_MAX = 10;
 
+  public final CommandReport report = new CommandReport();
+
   private final Connector connector;
   private final PrintWriter out;
   private final Runnable confirmation;
@@ -33,6 +36,9 @@ public final class Coordinator implements AutoCloseable {
 
   /** Whether the source has the change on disk already, as an edit. Cleared for an undo. */
   private boolean sourceHoldsEdit = true;
+
+  /** Set by {@link #printNothingToDo}. */
+  private boolean nothingToDo;
 
   /**
    * Creates a coordinator without sessions.
@@ -148,8 +154,26 @@ public final class Coordinator implements AutoCloseable {
     risks.forEach(it -> print("warning: " + it));
   }
 
+  /**
+   * States that the goal is already reached, unless an earlier step has changed something. The
+   * remaining steps then only verify that, without a question or reports of progress.
+   */
+  public void printNothingToDo(String state) {
+    nothingToDo = !report.begun;
+    print((nothingToDo ? CommandResult.NOTHING_TO_DO : "") + state);
+  }
+
+  void printProgress(String text) {
+    if (!nothingToDo) {
+      print(text);
+    }
+  }
+
   public void confirm() {
-    confirmation.run();
+    if (!nothingToDo) {
+      confirmation.run();
+      report.begun = true;
+    }
   }
 
   public void pause() {

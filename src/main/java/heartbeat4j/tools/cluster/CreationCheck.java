@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** Prepares the files of a new cluster, and reports all obstacles on all nodes in one run. */
 final class CreationCheck {
@@ -99,7 +100,10 @@ final class CreationCheck {
       InitialFiles files, List<ClusterNode> nodes, List<NodeNetwork> networks) {
     try {
       String keys = keysOfEarlierRun(files, nodes, networks).orElseGet(InitialFiles::newKeys);
-      for (ClusterNode node : nodes) {
+      nodes.forEach(it -> it.wanted.putAll(it.present));
+      boolean exists = isRequestedCluster(files, nodes, networks);
+      for (ClusterNode node : exists ? List.<ClusterNode>of() : nodes) {
+        node.wanted.clear();
         prepare(node, files.of(node.network, networks, keys));
         checkUnused(node);
       }
@@ -115,6 +119,20 @@ final class CreationCheck {
     } catch (NodeException e) {
       throw findings.failure(e.getMessage());
     }
+  }
+
+  /** Whether the nodes run the requested cluster, to which later commands may have added. */
+  private boolean isRequestedCluster(
+      InitialFiles files, List<ClusterNode> nodes, List<NodeNetwork> networks) {
+    ClusterNode first = nodes.getFirst();
+    HaCfText haCf = HaCfText.of(first.presentText(ConfigFiles.HA_CF));
+    List<String> resources = new ArrayList<>(files.resources());
+    resources.add(files.addressResource(networks));
+    return nodes.stream().allMatch(it -> it.runsWith(files.members()))
+        && Set.copyOf(haCf.namesOf(Directive.WITNESS)).equals(Set.copyOf(files.witnesses()))
+        && new Rollout(coordinator, nodes).isInEffect()
+        && first.replication.layout().lines().stream()
+            .anyMatch(it -> it.resources().containsAll(resources));
   }
 
   /**

@@ -36,7 +36,7 @@ public record NodeAddition(Coordinator coordinator, String name, boolean witness
     Optional<ClusterState> obsolete = findObsoleteState(members, newcomer, risks);
     NodeFiles.Validation verdict = review(nodes, newcomer, risks);
     coordinator.refuseUnlessForced(risks, force);
-    coordinator.confirm();
+    confirm(nodes);
     obsolete.ifPresent(it -> it.discard(coordinator));
     rollOut(nodes, newcomer, verdict);
     awaitResult(nodes, verdict);
@@ -69,6 +69,13 @@ public record NodeAddition(Coordinator coordinator, String name, boolean witness
       risks.addAll(new FirewallCheck(coordinator, nodes).findRisks());
     }
     return verdict;
+  }
+
+  void confirm(List<ClusterNode> nodes) {
+    if (new Rollout(coordinator, nodes).isRunningEverywhere()) {
+      coordinator.printNothingToDo(name + " is a member");
+    }
+    coordinator.confirm();
   }
 
   void rollOut(List<ClusterNode> nodes, ClusterNode newcomer, NodeFiles.Validation verdict) {

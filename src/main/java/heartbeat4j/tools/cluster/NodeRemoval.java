@@ -31,8 +31,9 @@ public record NodeRemoval(Coordinator coordinator, String name, boolean force) {
     if (isLocal || nodes.stream().anyMatch(this::listsDepartingNode)) {
       remove(nodes, reachDepartingNode(nodes));
     } else {
-      coordinator.print(name + " is not a member; the members are " + String.join(", ", names));
       retireFormerMember(names);
+      coordinator.printNothingToDo(
+          name + " is not a member; the members are " + String.join(", ", names));
     }
     if (nodes.stream().allMatch(it -> it.daemon.isPresent())) {
       new Convergence(coordinator, nodes).awaitNewMembers();

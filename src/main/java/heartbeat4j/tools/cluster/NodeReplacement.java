@@ -169,7 +169,7 @@ public final class NodeReplacement {
     if (departs) {
       removal.confirmAndEvacuate(hosts.staying, departing);
     } else {
-      coordinator.confirm();
+      addition.confirm(hosts.all());
     }
     obsolete.ifPresent(it -> it.discard(coordinator));
     try {

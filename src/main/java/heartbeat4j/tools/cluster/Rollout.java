@@ -5,6 +5,7 @@ import heartbeat4j.daemon.control.ControlResult;
 import heartbeat4j.tools.agent.NodeDirectory;
 import heartbeat4j.tools.agent.NodeFile;
 import heartbeat4j.tools.agent.NodeFiles;
+import heartbeat4j.tools.cluster.CommandReport.Kind;
 import heartbeat4j.tools.remote.NodeException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -39,12 +40,33 @@ public final class Rollout {
   public void printDifferences() {
     for (ClusterNode node : nodes) {
       for (String name : node.changedFiles()) {
-        coordinator.print(
-            node.name
-                + ": "
-                + FileDiff.describe(name, node.present.get(name), node.wanted.get(name)));
+        String text = FileDiff.describe(name, node.present.get(name), node.wanted.get(name));
+        coordinator.print(node.name + ": " + text);
+        coordinator.report.add(node.name, Kind.FILE, text);
       }
     }
+  }
+
+  /** Whether the last change has given all nodes these files, and their daemons run with them. */
+  boolean isInEffect() {
+    return recorder.isRecordedEverywhere()
+        && nodes.stream()
+            .allMatch(node ->
+                node.changedFiles().isEmpty()
+                    && node.daemon
+                        .map(it -> !it.outdated() && node.hasTextsOf(node.loaded))
+                        .orElse(true));
+  }
+
+  boolean isRunningEverywhere() {
+    return isInEffect() && nodes.stream().allMatch(it -> it.daemon.isPresent());
+  }
+
+  /** Adds the reloads of {@link #run} to the report. */
+  public void reportReloads() {
+    nodes.stream()
+        .filter(it -> it.daemon.isPresent())
+        .forEach(it -> coordinator.report.add(it.name, Kind.RELOAD, "heartbeat"));
   }
 
   /**
@@ -62,6 +84,7 @@ public final class Rollout {
       verdicts.add(verdict);
       node.links = verdict.links();
       node.warnings = verdict.warnings();
+      verdict.restarts().forEach(it -> coordinator.report.add(node.name, Kind.RESTART_PENDING, it));
       verdict.errors().forEach(it -> errors.add(node, it));
       verdict.missing().forEach(it -> missing.add(node, it));
       verdict.warnings().stream()
@@ -163,7 +186,7 @@ public final class Rollout {
 
   void start(ClusterNode node) {
     boolean atBoot = node.control.enableAndStart();
-    coordinator.print(
+    coordinator.printProgress(
         node.name
             + ": started heartbeat"
             + (atBoot
@@ -184,7 +207,7 @@ public final class Rollout {
         reloaded.add(node);
         try {
           reload(node);
-          coordinator.print(node.name + ": reloaded");
+          coordinator.printProgress(node.name + ": reloaded");
         } catch (NodeException e) {
           if (e.kind() == NodeException.Kind.REFUSED) {
             throw e;

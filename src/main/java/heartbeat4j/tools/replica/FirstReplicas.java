@@ -71,6 +71,7 @@ record FirstReplicas(
     Rollout rollout = editFiles();
     coordinator.print("The replicas and the record exist; all nodes have yet to load the database");
     rollout.printDifferences();
+    rollout.reportReloads();
     if (confirm()) {
       rollOut(rollout);
     }
@@ -94,7 +95,7 @@ record FirstReplicas(
     steps.printPreparation();
     steps.printFormerSettings(steps.all());
     steps.printStep(local.name, "store a new record that names it as primary");
-    steps.printStep(local.name, "RESTART PostgreSQL, which disconnects its clients");
+    steps.printRestart();
     steps.printCopies();
     steps.printWarnings();
     if (!confirm()) {
@@ -239,11 +240,11 @@ record FirstReplicas(
     steps.printFormerSettings(steps.all());
     String local = coordinator.localName();
     if (steps.primary().facts().restartNeeded()) {
-      steps.printStep(local, "RESTART PostgreSQL, which disconnects its clients");
+      steps.printRestart();
     }
     steps.printStep(local, "create the replication role");
     adoption.printSteps(steps);
-    String members = String.join(", ", nodes.stream().map(it -> it.name).toList());
+    List<String> members = nodes.stream().map(it -> it.name).toList();
     steps.printStep(members, "store the record that names " + local + " as primary");
     steps.printStep(
         members,

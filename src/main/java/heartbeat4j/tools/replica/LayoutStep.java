@@ -2,6 +2,7 @@ package heartbeat4j.tools.replica;
 
 import heartbeat4j.linux.database.cluster.NamedLayout;
 import heartbeat4j.tools.cluster.ClusterNode;
+import heartbeat4j.tools.cluster.CommandReport;
 import heartbeat4j.tools.cluster.Coordinator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -45,8 +46,12 @@ record LayoutStep(Coordinator coordinator, List<ClusterNode> nodes, DatabaseGrou
       return true;
     }
     coordinator.print("\nSteps before the checks for replication:");
-    plans.forEach(
-        (node, steps) -> steps.forEach(it -> coordinator.print("  " + node.name + ": " + it)));
+    for (ClusterNode node : plans.keySet()) {
+      for (String step : plans.get(node)) {
+        coordinator.print("  " + node.name + ": " + step);
+        coordinator.report.add(node.name, CommandReport.Kind.SETUP, step);
+      }
+    }
     coordinator.print(dryRun ? "\nDry run: nothing was changed" : "");
     if (dryRun) {
       return false;

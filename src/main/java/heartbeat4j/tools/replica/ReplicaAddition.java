@@ -20,8 +20,8 @@ record ReplicaAddition(
     List<String> failures = tryLogins(steps);
     failures.forEach(coordinator::print);
     if (failures.isEmpty() && steps.newcomers().isEmpty()) {
-      coordinator.print(
-          "Nothing to do: %s is set up on %s; ha replica shows its state"
+      coordinator.printNothingToDo(
+          "%s is set up on %s; ha replica shows its state"
               .formatted(resource, String.join(", ", steps.names())));
       return;
     }

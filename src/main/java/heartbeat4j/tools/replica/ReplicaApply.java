@@ -10,6 +10,7 @@ import heartbeat4j.tools.agent.NodeReplication.Stored;
 import heartbeat4j.tools.agent.NodeSettings.Managed;
 import heartbeat4j.tools.agent.NodeSettings.Shared;
 import heartbeat4j.tools.cluster.ClusterNode;
+import heartbeat4j.tools.cluster.CommandReport.Kind;
 import heartbeat4j.tools.cluster.Convergence;
 import heartbeat4j.tools.cluster.Coordinator;
 import heartbeat4j.tools.remote.NodeException;
@@ -25,6 +26,8 @@ import java.util.Optional;
  * a repeated command continues an interrupted one.
  */
 final class ReplicaApply {
+  private static final String LOADED = "the servers have loaded their files";
+
   private final Coordinator coordinator;
   private final DatabaseGroup group;
   private final String database;
@@ -50,38 +53,67 @@ final class ReplicaApply {
       markUnfinished();
       throw refusal(describe(local, errors) + "\ncorrect that, and run the command again");
     }
-    boolean differs = printPlan();
     ServerRestarts restarts = new ServerRestarts(coordinator, group, List.copyOf(nodes.keySet()));
-    if (dryRun) {
-      restarts.printPending();
-      coordinator.print("Dry run: nothing was changed");
-      return;
-    }
-    if (restart) {
+    boolean differs = printDifferences();
+    if (restart && !dryRun) {
       restarts.requireRunningGroup();
     }
-    if (differs || restart) {
+    List<ClusterNode> toReload =
+        nodes.keySet().stream().filter(it -> differs || needsReload(it)).toList();
+    toReload.forEach(it -> coordinator.report.add(it.name, Kind.RELOAD, "PostgreSQL"));
+    boolean changes = !toReload.isEmpty() || (restart && !restarts.report(Kind.RESTART).isEmpty());
+    if (changes) {
+      printWarnings();
+    }
+    if (dryRun) {
+      endDryRun(restarts, changes);
+      return;
+    }
+    if (differs || (restart && changes)) {
       coordinator.confirm();
     }
+    carryOut(restarts, toReload, restart && changes);
+  }
+
+  private void endDryRun(ServerRestarts restarts, boolean changes) {
+    if (!changes) {
+      coordinator.printNothingToDo(LOADED);
+    }
+    if (restart) {
+      restarts.report(Kind.RESTART).forEach(coordinator::print);
+    } else {
+      restarts.printPending();
+    }
+    coordinator.print("Dry run: nothing was changed");
+  }
+
+  private void carryOut(ServerRestarts restarts, List<ClusterNode> toReload, boolean restarting) {
     nodes.forEach(this::requireUnchanged);
-    markUnfinished();
+    if (restarting) {
+      markUnfinished();
+    }
     try {
       nodes.keySet().forEach(this::install);
-      nodes.keySet().forEach(this::reload);
-      if (restart) {
+      // The installation also derives the managed files again, which may change them.
+      List<ClusterNode> reloaded =
+          nodes.keySet().stream().filter(it -> toReload.contains(it) || needsReload(it)).toList();
+      reloaded.forEach(this::reload);
+      if (restarting) {
         restarts.restartReplicas();
+      } else if (reloaded.isEmpty()) {
+        coordinator.printNothingToDo(LOADED);
       }
     } catch (NodeException e) {
       throw new NodeException(e.getMessage() + restoreOtherNodes());
     }
-    if (restart) {
+    if (restarting) {
       restarts.restartPrimary(managed());
     } else {
       restarts.printPending();
     }
     nodes.keySet().forEach(this::markFinished);
     if (restart) {
-      new Convergence(coordinator, List.of(local)).awaitReplicationOf(database);
+      new Convergence(coordinator, List.of(coordinator.local())).awaitReplicationOf(database);
     }
   }
 
@@ -127,26 +159,38 @@ final class ReplicaApply {
   }
 
   /** Returns whether any file changes. */
-  private boolean printPlan() {
-    List<String> changes = new ArrayList<>();
+  private boolean printDifferences() {
+    boolean differs = false;
     for (ClusterNode node : nodes.keySet()) {
       SettingsCopy copy = copyTo(node);
-      copy.changes()
-          .forEach((name, file) ->
-              changes.add(
-                  "%s: %s %s%s"
-                      .formatted(
-                          node.name,
-                          ConfigText.printable(name),
-                          file.exists() ? "changes" : "is removed",
-                          copy.describeLines(name))));
+      for (Map.Entry<String, NodeFile> file : copy.changes().entrySet()) {
+        String text =
+            ConfigText.printable(file.getKey())
+                + (file.getValue().exists() ? " changes" : " is removed")
+                + copy.describeLines(file.getKey());
+        coordinator.print(node.name + ": " + text);
+        coordinator.report.add(node.name, Kind.FILE, text);
+        differs = true;
+      }
     }
-    changes.forEach(coordinator::print);
     coordinator.print(
-        changes.isEmpty()
-            ? "The data nodes have the same files"
-            : "Each former file is kept in the configuration directory, as NAME"
-                + SharedFiles.BACKUP_SUFFIX);
+        differs
+            ? "Each former file is kept in the configuration directory, as NAME"
+                + SharedFiles.BACKUP_SUFFIX
+            : "The data nodes have the same files");
+    return differs;
+  }
+
+  /** A node that cannot tell, as with version 4.5.0, is reloaded. */
+  private boolean needsReload(ClusterNode node) {
+    try {
+      return node.settings.needsReload(database, restart);
+    } catch (NodeException _) {
+      return true;
+    }
+  }
+
+  private void printWarnings() {
     String overridden = "warning: your edit has no effect until you run ALTER SYSTEM RESET ";
     nodes.keySet().stream()
         .flatMap(it -> copyTo(it).overriddenEdits())
@@ -163,7 +207,6 @@ final class ReplicaApply {
           "warning: a restart of the primary DISCONNECTS its clients. During that of the"
               + " synchronous replica, commits have only one copy, or wait with alone=no");
     }
-    return !changes.isEmpty();
   }
 
   private void requireUnchanged(ClusterNode node, Shared shown) {
@@ -194,6 +237,8 @@ final class ReplicaApply {
   }
 
   private void reload(ClusterNode node) {
+    coordinator.report.begun = true;
+    coordinator.report.add(node.name, Kind.RELOAD, "PostgreSQL");
     List<String> refusals = node.settings.reloadServer(database);
     if (!refusals.isEmpty()) {
       throw new NodeException(

@@ -1,7 +1,7 @@
 package heartbeat4j.tools.replica;
 
-import heartbeat4j.tools.cluster.ClusterCommand;
 import heartbeat4j.tools.cluster.Coordinator;
+import heartbeat4j.tools.cluster.ReportingCommand;
 import heartbeat4j.tools.common.CompletionPlaceholders;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
           + " first, validates the files on every node, and reloads the servers. A file with the"
           + " word local in its name, such as conf.d/local.conf, stays on its host."
     })
-final class ReplicaApplyCommand extends ClusterCommand {
+final class ReplicaApplyCommand extends ReportingCommand {
   @Parameters(
       arity = "0..1",
       paramLabel = "NAME",
@@ -28,9 +28,6 @@ final class ReplicaApplyCommand extends ClusterCommand {
       names = "--restart",
       description = "Also restart the servers that need it, in a safe order, without a failover.")
   private boolean restart;
-
-  @Option(names = "--dry-run", description = "Show the differences, but change nothing.")
-  private boolean dryRun;
 
   @Override
   protected void run(Coordinator coordinator) {

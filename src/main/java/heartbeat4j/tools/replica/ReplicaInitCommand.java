@@ -4,9 +4,11 @@ import heartbeat4j.config.host.SystemdUnits;
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.linux.database.cluster.NamedLayout;
 import heartbeat4j.protocol.model.resource.PostgresqlName;
-import heartbeat4j.tools.cluster.ClusterCommand;
+import heartbeat4j.tools.agent.NodeReplication.Layout;
 import heartbeat4j.tools.cluster.Coordinator;
+import heartbeat4j.tools.cluster.ReportingCommand;
 import heartbeat4j.tools.common.CompletionPlaceholders;
+import heartbeat4j.tools.remote.NodeException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -24,7 +26,7 @@ import picocli.CommandLine.Parameters;
           + " that the cluster already replicates, it sets up the nodes that are new or"
           + " reinstalled, and repairs their logins."
     })
-final class ReplicaInitCommand extends ClusterCommand {
+final class ReplicaInitCommand extends ReportingCommand {
   @Parameters(
       paramLabel = "DATABASE",
       description =
@@ -59,9 +61,6 @@ final class ReplicaInitCommand extends ClusterCommand {
       description = "With --bindir: each unit that starts the server so far.")
   private List<String> units = List.of();
 
-  @Option(names = "--dry-run", description = "Check and list the steps, but change nothing.")
-  private boolean dryRun;
-
   @Override
   protected void run(Coordinator coordinator) {
     PostgresqlName name =
@@ -74,6 +73,18 @@ final class ReplicaInitCommand extends ClusterCommand {
     Optional<String> consent = copy ? Optional.empty() : Optional.of(typedCommand() + " --copy");
     new ReplicaInit(coordinator, name, Optional.ofNullable(group), dryRun)
         .run(consent, namedLayout());
+    if (json) {
+      Layout layout = coordinator.local().replication.layout();
+      DatabaseGroup chosen = DatabaseGroup.choose(layout, name, Optional.ofNullable(group));
+      for (String node : chosen.line().owners()) {
+        try {
+          new ServerRestarts(coordinator, chosen, List.of(coordinator.connect(node)))
+              .printPending();
+        } catch (NodeException e) {
+          coordinator.print("warning: pending restarts are unknown on " + e.getMessage());
+        }
+      }
+    }
   }
 
   private Optional<NamedLayout> namedLayout() {

@@ -5,6 +5,7 @@ import heartbeat4j.linux.database.setup.PostgresqlSetup;
 import heartbeat4j.protocol.model.status.DatabaseStatus;
 import heartbeat4j.protocol.replication.model.DatabaseState.Data;
 import heartbeat4j.tools.agent.NodeFile;
+import heartbeat4j.tools.cluster.CommandReport;
 import heartbeat4j.tools.cluster.Coordinator;
 import java.util.List;
 import java.util.Map;
@@ -43,12 +44,8 @@ record ReplicaSteps(
                 .formatted(primary.name(), String.join(", ", copies.keySet())));
       }
     }
-    printStep(
-        String.join(", ", names()),
-        "write the settings, access rules and password for replication");
-    printStep(
-        String.join(", ", names()),
-        "let PostgreSQL listen on the network, and disable its start at boot");
+    printStep(names(), "write the settings, access rules and password for replication");
+    printStep(names(), "let PostgreSQL listen on the network, and disable its start at boot");
   }
 
   void printFormerSettings(List<DataNode> nodes) {
@@ -78,8 +75,19 @@ record ReplicaSteps(
     }
   }
 
-  void printStep(String nodes, String step) {
-    coordinator.print("  " + nodes + ": " + step);
+  void printStep(String node, String step) {
+    printStep(List.of(node), step);
+  }
+
+  void printStep(List<String> nodes, String step) {
+    coordinator.print("  " + String.join(", ", nodes) + ": " + step);
+    nodes.forEach(it -> coordinator.report.add(it, CommandReport.Kind.SETUP, step));
+  }
+
+  void printRestart() {
+    String step = "RESTART PostgreSQL, which disconnects its clients";
+    coordinator.print("  " + primary.name() + ": " + step);
+    coordinator.report.add(primary.name(), CommandReport.Kind.RESTART, step);
   }
 
   void printWarnings() {

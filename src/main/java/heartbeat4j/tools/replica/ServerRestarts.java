@@ -2,9 +2,11 @@ package heartbeat4j.tools.replica;
 
 import heartbeat4j.tools.agent.NodeSettings.Managed;
 import heartbeat4j.tools.cluster.ClusterNode;
+import heartbeat4j.tools.cluster.CommandReport.Kind;
 import heartbeat4j.tools.cluster.Convergence;
 import heartbeat4j.tools.cluster.Coordinator;
 import heartbeat4j.tools.remote.NodeException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,18 +38,23 @@ record ServerRestarts(Coordinator coordinator, DatabaseGroup group, List<Cluster
     return coordinator.local().control.status().filter(it -> it.isRunning(name)).isPresent();
   }
 
-  void printPending() {
-    List<String> lines = describePending();
-    if (!lines.isEmpty()) {
-      coordinator.print(String.join("\n", lines) + "\nRun the command again with --restart");
+  /** Adds the restarts that the servers need to the report, and describes them. */
+  List<String> report(Kind kind) {
+    List<String> lines = new ArrayList<>();
+    for (ClusterNode node : nodes) {
+      for (String settings : findPending(node).stream().toList()) {
+        coordinator.report.add(node.name, kind, settings);
+        lines.add(node.name + ": needs a restart for " + settings);
+      }
     }
+    return lines;
   }
 
-  private List<String> describePending() {
-    return nodes.stream()
-        .flatMap(
-            node -> findPending(node).map(it -> node.name + ": needs a restart for " + it).stream())
-        .toList();
+  void printPending() {
+    List<String> lines = report(Kind.RESTART_PENDING);
+    if (!lines.isEmpty()) {
+      coordinator.print(String.join("\n", lines) + "\nRun ha replica apply with --restart");
+    }
   }
 
   void restartReplicas() {
@@ -70,7 +77,7 @@ record ServerRestarts(Coordinator coordinator, DatabaseGroup group, List<Cluster
         restartIfPending(node);
       }
     }
-    List<String> left = describePending();
+    List<String> left = report(Kind.RESTART_PENDING);
     if (!left.isEmpty()) {
       throw new NodeException(
           String.join("\n", left)
@@ -87,6 +94,7 @@ record ServerRestarts(Coordinator coordinator, DatabaseGroup group, List<Cluster
     Optional<String> pending = findPending(node);
     if (pending.isPresent()) {
       coordinator.print("%s: restarting PostgreSQL for %s".formatted(node.name, pending.get()));
+      coordinator.report.add(node.name, Kind.RESTART, pending.get());
       try {
         node.settings.restartServer(group.database().resource(), group.line().group());
       } catch (NodeException e) {

@@ -51,7 +51,8 @@ public record SharedFiles(PostgresqlCluster cluster) {
   public Map<String, ConfigFile> read() throws IOException {
     Map<String, ConfigFile> found = new TreeMap<>();
     long bytes = 0;
-    for (Path path : findPaths()) {
+    for (Path path :
+        findPaths().stream().filter(it -> isShared(it) && !Files.isDirectory(it)).toList()) {
       Optional<String> text = cluster.read(path);
       if (text.isPresent()) {
         String mode = PosixFilePermissions.toString(Files.getPosixFilePermissions(path));
@@ -66,13 +67,14 @@ public record SharedFiles(PostgresqlCluster cluster) {
     return found;
   }
 
-  private List<Path> findPaths() throws IOException {
+  /** All files and directories of the configuration, including those that are not shared. */
+  public List<Path> findPaths() throws IOException {
     List<Path> paths = new ArrayList<>();
     cluster.config().stamps().forEach(it -> paths.add(it.path()));
     for (Path rules : List.of(pathOf(RULES), pathOf(USER_MAPS))) {
       new AccessFile(cluster.files(), rules).findFiles().forEach(it -> paths.add(it.path()));
     }
-    return paths.stream().distinct().filter(it -> isShared(it) && !Files.isDirectory(it)).toList();
+    return paths.stream().distinct().toList();
   }
 
   private boolean isShared(Path path) {

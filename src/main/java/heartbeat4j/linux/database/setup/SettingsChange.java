@@ -2,6 +2,7 @@ package heartbeat4j.linux.database.setup;
 
 import heartbeat4j.linux.HelperProcess;
 import heartbeat4j.linux.database.check.SessionCheck;
+import heartbeat4j.linux.database.cluster.ConnectionStrings;
 import heartbeat4j.linux.database.cluster.PathStamp;
 import heartbeat4j.linux.database.cluster.PostgresqlCluster;
 import heartbeat4j.linux.database.cluster.PostgresqlConfig;
@@ -9,6 +10,7 @@ import heartbeat4j.linux.database.cluster.PostgresqlConfig.Assignment;
 import heartbeat4j.linux.database.cluster.PostgresqlInstance;
 import heartbeat4j.linux.database.cluster.Postmaster;
 import heartbeat4j.linux.database.cluster.ProgramErrors;
+import heartbeat4j.linux.database.cluster.PsqlSession;
 import heartbeat4j.linux.database.cluster.ReplicationMembers;
 import heartbeat4j.linux.database.server.ServerControl;
 import heartbeat4j.linux.database.settings.ManagedSettings;
@@ -18,6 +20,7 @@ import heartbeat4j.protocol.replication.model.DatabaseState.Data;
 import heartbeat4j.protocol.replication.model.UnmetCondition;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,6 +28,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
@@ -43,6 +47,14 @@ public final class SettingsChange {
       trap 'rm -f "$links"/*; rmdir "$links"' EXIT
       for it in "$2"/*; do [ "$it" = "$2/postmaster.pid" ] || ln -s "$it" "$links" || exit; done
       "$1" -C shared_memory_size -D "$links" --data_directory="$links" --config_file="$3"
+      """;
+
+  /** The time of the last reload in microseconds, then the TLS files, which a reload reads too. */
+  private static final String LOAD_QUERY =
+      """
+      SELECT (extract(epoch FROM pg_conf_load_time()) * 1e6)::bigint,
+        current_setting('ssl_cert_file'), current_setting('ssl_key_file'),
+        current_setting('ssl_ca_file'), current_setting('ssl_crl_file');
       """;
 
   private static final Duration TRIAL_MAX = Duration.ofSeconds(30);
@@ -159,6 +171,33 @@ public final class SettingsChange {
             .toList()
             .lastIndexOf(named);
     return "%s line %d: %s".formatted(file, index + 1, error);
+  }
+
+  /** Whether a file that a reload reads has changed since the running server has last read them. */
+  public boolean needsReload(boolean primaryRestarts) throws IOException {
+    PostgresqlCluster cluster = PostgresqlCluster.require(instance);
+    Optional<Postmaster> server = control.find(cluster);
+    if (server.isEmpty()) {
+      return false;
+    }
+    String connection = ConnectionStrings.local(server.get());
+    List<String> row = PsqlSession.runOnce(cluster, connection, LOAD_QUERY, TRIAL_MAX).getFirst();
+    FileTime loadedAt = FileTime.from(Long.parseLong(row.getFirst()), TimeUnit.MICROSECONDS);
+    List<Path> paths = new ArrayList<>(new SharedFiles(cluster).findPaths());
+    row.stream()
+        .skip(1)
+        .filter(it -> !it.isEmpty())
+        .map(cluster.dataDirectory()::resolve)
+        .forEach(paths::add);
+    for (Path path : paths) {
+      if (PathStamp.of(path).attributes().get("ctime") instanceof FileTime changedAt
+          && changedAt.compareTo(loadedAt) > 0) {
+        return true;
+      }
+    }
+    return primaryRestarts
+        && cluster.data() == Data.PRIMARY
+        && paths.stream().anyMatch(it -> it.endsWith(ManagedSettings.LIMITS));
   }
 
   /** Returns why the cluster's own sessions are refused afterwards, if they are. */
