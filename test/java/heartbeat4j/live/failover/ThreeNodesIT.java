@@ -28,6 +28,12 @@ public class ThreeNodesIT {
       gamma Svc::c
       """;
 
+  /**
+   * The vote timeout is 8 s, so a busy machine has 4 s to renew a vote or to stop a service. A
+   * longer deadtime would do the same, but each failback waits five times as long as that.
+   */
+  private static final String TOLERANT_TIMES = "keepalive 1\nwarntime 2\ndeadtime 4";
+
   public static Lab build(String members, String failback, String resources) {
     return build(1, members, failback, resources);
   }
@@ -49,8 +55,8 @@ public class ThreeNodesIT {
     return lab;
   }
 
-  private static Lab running(String... moreLines) {
-    String members = "node alpha beta gamma\n" + String.join("\n", moreLines);
+  private static Lab running(String times) {
+    String members = "node alpha beta gamma\n" + times;
     Lab lab = build(members, "on", RESOURCES);
     lab.hosts().forEach(LabHost::startDaemon);
     awaitPreferredOwners(lab);
@@ -82,7 +88,7 @@ public class ThreeNodesIT {
 
   @Test
   void eachNodeThatIsCutOffStopsBeforeTheOthersStart() {
-    try (Lab lab = running()) {
+    try (Lab lab = running(TOLERANT_TIMES)) {
       for (LabHost cut : lab.hosts()) {
         String service = List.of("a", "b", "c").get(NAMES.indexOf(cut.name()));
         cut.cut("eth0", "both");
@@ -92,7 +98,8 @@ public class ThreeNodesIT {
               List<String> owners = owners(lab, service);
               return owners.size() == 1 && !owners.contains(cut.name());
             });
-        assertTrue(cut.command("ha", "status").text().contains("no quorum"));
+        String status = cut.command("ha", "status").text();
+        assertTrue(status.contains("no quorum"), status);
         cut.heal("eth0");
         awaitPreferredOwners(lab);
       }
@@ -102,7 +109,7 @@ public class ThreeNodesIT {
 
   @Test
   void aBrokenLinkCausesNoTakeoverButADeadNodeDoes() {
-    try (Lab lab = running();
+    try (Lab lab = running(TOLERANT_TIMES);
         ArpWatch watch = ArpWatch.start(lab, Cluster.FLOATING)) {
       disconnectedPeersTakeNothing(lab, watch, "both");
       aDeadNodesGroupMovesToItsNextNodeAndFailsBack(lab, watch);
@@ -111,7 +118,7 @@ public class ThreeNodesIT {
 
   @Test
   void aOneWayLinkCausesNoTakeover() {
-    try (Lab lab = running();
+    try (Lab lab = running(TOLERANT_TIMES);
         ArpWatch watch = ArpWatch.start(lab, Cluster.FLOATING)) {
       disconnectedPeersTakeNothing(lab, watch, "out");
       disconnectedPeersTakeNothing(lab, watch, "in");
