@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.live.lab.LabCondition;
 import heartbeat4j.live.lab.LabHost;
 import heartbeat4j.live.lab.LabTest;
 import heartbeat4j.live.lab.ManualPage;
@@ -16,7 +15,6 @@ import heartbeat4j.live.lab.ManualPage.Step;
 import heartbeat4j.live.replication.DatabaseLab;
 import heartbeat4j.live.replication.DatabaseLab.Carol;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -41,17 +39,6 @@ class BackupPageIT {
       "systemctl stop %s; rm -r %s; find %s -name '*heartbeat*' -delete"
           .formatted(DatabaseLab.UNIT, DATA_DIRECTORY, DatabaseLab.CONFIG_DIRECTORY);
 
-  /** A directory of the lab stands for the NFS share. The hosts share /tmp and /var/spool. */
-  private static final String BOOT =
-      """
-      install -d -o postgres -g postgres "$0" /var/log/pgbackrest /run/pgbackrest
-      mount -t tmpfs -o mode=755 tmpfs /mnt
-      mkdir -p /mnt/backup /etc/pgbackrest/conf.d
-      mount --bind "$0" /mnt/backup
-      printf '[global]\\nlock-path=/run/pgbackrest\\nspool-path=/run/pgbackrest\\n' \\
-        >/etc/pgbackrest/conf.d/lab.conf
-      """;
-
   /** The numbers are those of the blocks in the step "Restore the files". */
   @SuppressWarnings("ImmutableEnumChecker") // List.of makes immutable lists.
   enum Tool {
@@ -74,13 +61,9 @@ class BackupPageIT {
 
   @BeforeEach
   void startCluster() throws IOException {
-    LabCondition.need(
-        Files.isExecutable(Path.of("/usr/bin/pgbackrest")),
-        "pgBackRest is missing; apt-get install pgbackrest");
     page = ManualPage.read(PAGE);
     hosts = DatabaseLab.replicated(Carol.WITNESS);
-    String share = hosts.lab.directory().resolve("backup").toString();
-    hosts.runAtEachBoot(it -> it.run("sh", "-ec", BOOT, share).mustSucceed());
+    BackupShare.mount(hosts);
     hosts.sql(VIP, "create table orders (id int)").mustSucceed();
   }
 
@@ -242,6 +225,9 @@ class BackupPageIT {
     follow("4. Keep the restored data");
     hosts.awaitOk();
     assertEquals(expectedRows, rows());
+    String source = "select sourcefile from pg_settings where name = 'restore_command'";
+    assertEquals(
+        DatabaseLab.CONFIG_DIRECTORY + "/conf.d/archive.conf", localSql(hosts.alice, source));
   }
 
   private void follow(String heading) {

@@ -41,6 +41,12 @@ class MajorUpgradePageIT {
   /** As the installation of the package does. */
   private static final String NEW_CLUSTER = "pg_createcluster 17 main --start -- --no-sync";
 
+  /** Debian 12's pgBackRest predates PostgreSQL 17, and has to treat it as version 15. */
+  private static final String OLD_PGBACKREST =
+      "printf '[main]\\npg-version-force=15\\n' >/etc/pgbackrest/conf.d/version.conf";
+
+  private static final String STOP = "1. Stop both servers";
+
   private static final String ROWS =
       "select count(*), md5(string_agg(id || note, ',' order by id)) from orders";
 
@@ -75,40 +81,65 @@ class MajorUpgradePageIT {
     sh(hosts.alice, "echo 'work_mem = 7MB' >" + CONFIG_DIRECTORY + "/conf.d/shop.conf");
     localSql(hosts.alice, "alter system set temp_buffers = '9MB'");
     sh(hosts.alice, "ha replica apply --yes");
+    addSecondGroup();
+    setUpBackups();
     String rowsBefore = query(ROWS);
 
     upgradePrimary();
     follow("The way back");
     assertServes(15, rowsBefore);
+    assertBacksUp(hosts.bob);
     hosts.dataNodes().forEach(it -> sh(it, "pg_dropcluster 17 main"));
+    moveToAlice();
 
     upgradePrimary();
-    follow("3. Replicate it again");
+    follow("4. Replicate it again");
     assertServes(17, rowsBefore);
+    assertBacksUp(hosts.alice);
 
     query("insert into orders values (0, 'after the upgrade')");
     String rowsAfter = query(ROWS);
     failOver(hosts.alice);
     assertServes(17, rowsAfter);
-    sh(hosts.bob, "ha move --wait " + VIP + " alice");
-    hosts.awaitOk();
+    moveToAlice();
 
-    sh(hosts.alice, endOfReplication().replace("15", "17"));
+    sh(hosts.alice, page.subsection(STOP).blocks("sh alice").replace("15", "17"));
     follow("The way back");
     assertServes(15, rowsBefore);
-    failOver(hosts.alice);
+    assertBacksUp(hosts.bob);
+    failOver(hosts.bob);
     assertServes(15, rowsBefore);
+  }
+
+  private void addSecondGroup() {
+    sh(hosts.alice, "echo 'bob 198.51.100.101/24/eth0' >>/etc/ha.d/haresources; ha apply --yes");
+  }
+
+  private void setUpBackups() throws IOException {
+    ManualPage backups = ManualPage.read(PAGE.resolveSibling("postgresql-backups.md"));
+    BackupShare.mount(hosts);
+    hosts.runAtEachBoot(it -> sh(it, OLD_PGBACKREST));
+    Guide.follow(backups.subsection("With pgBackRest"), hosts);
+    Guide.follow(backups.subsection("Start archiving"), hosts);
+    hosts.awaitOk();
+    assertBacksUp(hosts.alice);
+  }
+
+  private static void assertBacksUp(LabHost primary) {
+    sh(primary, "runuser -u postgres -- sh -e /etc/postgresql/backup.sh");
   }
 
   private void upgradePrimary() {
     hosts.dataNodes().forEach(it -> sh(it, NEW_CLUSTER));
-    sh(hosts.alice, endOfReplication());
+    follow(STOP);
     follow("2. Upgrade the primary");
+    follow("3. Upgrade the WAL archive");
     assertTrue(hosts.alice.holds(VIP), "the virtual IP stays");
   }
 
-  private String endOfReplication() {
-    return page.section("End replication").steps().getFirst().command();
+  private void moveToAlice() {
+    sh(hosts.bob, "ha move --wait " + VIP + " alice");
+    hosts.awaitOk();
   }
 
   private void failOver(LabHost primary) {
@@ -123,7 +154,7 @@ class MajorUpgradePageIT {
     assertEquals("" + version, query("select current_setting('server_version_num')::int / 10000"));
     assertEquals(rows, query(ROWS));
     assertEquals("7MB|9MB", query(SETTINGS));
-    String resources = sh(hosts.alice, "tail -n 1 /etc/ha.d/haresources");
+    String resources = sh(hosts.alice, "grep primary:: /etc/ha.d/haresources");
     assertTrue(resources.endsWith("::" + version + "/main pgbouncer"), resources);
     String pool = "postgresql://shop:change-me@" + ConnectionPool.ADDRESS + "/shop";
     assertEquals(rows, hosts.lab.client().run("psql", "-XAtc", ROWS, pool).line());
