@@ -93,13 +93,13 @@ class BackupPageIT {
     insert(2);
     String time = localSql(hosts.alice, "select now()");
     insert(3);
-    archiveAll(hosts.alice);
+    BackupShare.archiveAll(hosts, hosts.alice);
     follow("1. Stop the database");
     restoreAndRecover(tool.pointInTime, time);
     finishRestore("1,2");
 
     insert(4);
-    archiveAll(hosts.alice);
+    BackupShare.archiveAll(hosts, hosts.alice);
     follow("1. Stop the database");
     sh(hosts.bob, "systemctl stop " + DatabaseLab.UNIT + "; rm -r " + DATA_DIRECTORY);
     restoreAndRecover(tool.newestState, time);
@@ -131,7 +131,7 @@ class BackupPageIT {
     insert(1);
     String time = localSql(hosts.alice, "select now()");
     insert(2);
-    archiveAll(hosts.alice);
+    BackupShare.archiveAll(hosts, hosts.alice);
     follow("1. Stop the database");
     restoreAndRecover(Tool.PGBACKREST.pointInTime, time);
 
@@ -140,7 +140,7 @@ class BackupPageIT {
     assertEquals("1,2", rows());
 
     insert(3);
-    archiveAll(hosts.bob);
+    BackupShare.archiveAll(hosts, hosts.bob);
     hosts.lab.hosts().forEach(it -> sh(it, "systemctl stop heartbeat"));
     hosts.dataNodes().forEach(it -> sh(it, LOSE_DATA));
     hosts.lab.hosts().forEach(it -> sh(it, "rm /var/lib/heartbeat/replication-*"));
@@ -156,10 +156,10 @@ class BackupPageIT {
 
   /** The survivor boots without the other node, which has archived a commit of its own. */
   private void loseNewestCommits(LabHost lost, LabHost survivor) {
-    archiveAll(hosts.alice);
+    BackupShare.archiveAll(hosts, hosts.alice);
     survivor.powerCut();
     insert(99);
-    archiveAll(lost);
+    BackupShare.archiveAll(hosts, lost);
     lost.powerCut();
     hosts.powerOnWithoutHeartbeat(survivor);
     // An archive that the survivor can read would let it recover that commit.
@@ -182,7 +182,7 @@ class BackupPageIT {
       sh(survivor, "ha move --wait " + VIP + " alice");
     }
 
-    archiveAll(hosts.alice);
+    BackupShare.archiveAll(hosts, hosts.alice);
     follow("1. Stop the database");
     restoreAndRecover(Tool.PGBACKREST.newestState, "");
     finishRestore("1,2");
@@ -244,11 +244,5 @@ class BackupPageIT {
   private String rows() {
     String query = "select string_agg(distinct id::text, ',') from orders";
     return hosts.sql(VIP, query).mustSucceed().line();
-  }
-
-  private void archiveAll(LabHost primary) {
-    String segment = localSql(primary, "select pg_walfile_name(pg_switch_wal())");
-    String ready = DATA_DIRECTORY + "/pg_wal/archive_status/" + segment + ".ready";
-    hosts.await(segment + " is archived", () -> primary.run("test", "-e", ready).exit() != 0);
   }
 }

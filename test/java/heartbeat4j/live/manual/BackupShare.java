@@ -1,6 +1,9 @@
 package heartbeat4j.live.manual;
 
+import static heartbeat4j.live.replication.DatabaseLab.localSql;
+
 import heartbeat4j.live.lab.LabCondition;
+import heartbeat4j.live.lab.LabHost;
 import heartbeat4j.live.replication.DatabaseLab;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,5 +29,12 @@ final class BackupShare {
         "pgBackRest is missing; apt-get install pgbackrest");
     String share = hosts.lab.directory().resolve("backup").toString();
     hosts.runAtEachBoot(it -> it.run("sh", "-ec", BOOT, share).mustSucceed());
+  }
+
+  static void archiveAll(DatabaseLab hosts, LabHost primary) {
+    String segment = localSql(primary, "select pg_walfile_name(pg_switch_wal())");
+    String data = localSql(primary, "show data_directory");
+    String ready = data + "/pg_wal/archive_status/" + segment + ".ready";
+    hosts.await(segment + " is archived", () -> primary.run("test", "-e", ready).exit() != 0);
   }
 }

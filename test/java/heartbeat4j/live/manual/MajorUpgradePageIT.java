@@ -41,7 +41,7 @@ class MajorUpgradePageIT {
   /** As the installation of the package does. */
   private static final String NEW_CLUSTER = "pg_createcluster 17 main --start -- --no-sync";
 
-  /** Debian 12's pgBackRest predates PostgreSQL 17, and has to treat it as version 15. */
+  /** Debian 12's pgBackRest predates PostgreSQL 17. This lets it archive WAL, but not back up. */
   private static final String OLD_PGBACKREST =
       "printf '[main]\\npg-version-force=15\\n' >/etc/pgbackrest/conf.d/version.conf";
 
@@ -95,7 +95,7 @@ class MajorUpgradePageIT {
     upgradePrimary();
     follow("4. Replicate it again");
     assertServes(17, rowsBefore);
-    assertBacksUp(hosts.alice);
+    BackupShare.archiveAll(hosts, hosts.alice);
 
     query("insert into orders values (0, 'after the upgrade')");
     String rowsAfter = query(ROWS);
