@@ -110,6 +110,12 @@
       <directoryMode>0755</directoryMode>
     </fileSet>
     <fileSet>
+      <directory>src/main/examples</directory>
+      <outputDirectory>usr/share/doc/heartbeat4j/examples</outputDirectory>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <fileSet>
       <directory>etc-ha.d</directory>
       <outputDirectory>usr/share/doc/heartbeat4j/examples</outputDirectory>
       <includes>

@@ -103,6 +103,10 @@
       <outputDirectory>share/monitoring</outputDirectory>
     </fileSet>
     <fileSet>
+      <directory>src/main/examples</directory>
+      <outputDirectory>share/doc/examples</outputDirectory>
+    </fileSet>
+    <fileSet>
       <directory>src/main/schema</directory>
       <outputDirectory>share</outputDirectory>
     </fileSet>

@@ -140,12 +140,23 @@ public class ManualIT {
   }
 
   /**
-   * These sections come late, because they add MailTo to the group. ClusterCommandsIT follows the
-   * page's first section.
+   * ClusterCommandsIT follows the page's first section, and PlaybookIT its example for Ansible. The
+   * change without ssh comes late, because it adds MailTo to the group.
    */
   private static void followConfigurationChanges(Lab lab) throws IOException {
     ManualPage page = ManualPage.read(PAGES.resolve("change-the-configuration.md"));
-    Guide.of(page.after("Apply a change"), lab).follow();
+    Guide.of(page.after("Apply a change").before("Configuration management"), lab).follow();
+    String validate =
+        """
+        cp -aT /etc/ha.d /etc/ha.d.new
+        sed -i '/^alice/s/$/ MailTo::ops@example.org::web/' /etc/ha.d.new/haresources
+        ha check --dir /etc/ha.d.new
+        """;
+    String load = "mv /etc/ha.d.new/haresources /etc/ha.d/; rm -r /etc/ha.d.new; ha reload";
+    for (String step : List.of(validate, load)) {
+      lab.hosts().forEach(it -> it.run("sh", "-ec", step).mustSucceed());
+    }
+    lab.await("the status is OK", () -> lab.host("alice").run("ha", "status").exit() == 0);
   }
 
   private static void prepare(Lab lab, LabHost host, Path built) throws IOException {
