@@ -20,17 +20,17 @@
       ansible.builtin.apt:
         name: [nginx, postgresql]
 
-    - name: Look for a cluster
+    - name: Find out whether heartbeat has ever run here
       ansible.builtin.stat:
-        path: /etc/ha.d/haresources
-      register: haresources
+        path: /var/lib/heartbeat/config/loaded/ha.cf
+      register: loaded
 
     # Once there is a cluster, only the cluster starts and stops its services.
     - name: Leave nginx to the cluster
       ansible.builtin.systemd:
         name: nginx
         enabled: false
-        state: "{{ omit if haresources.stat.exists else 'stopped' }}"
+        state: "{{ omit if loaded.stat.exists else 'stopped' }}"
 
 # The commands reach the other hosts themselves, so all edits are made on one node.
 - name: Configure the cluster

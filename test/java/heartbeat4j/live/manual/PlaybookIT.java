@@ -31,9 +31,11 @@ import org.junit.jupiter.api.Timeout;
 class PlaybookIT {
   private static final Path PAGE = Path.of("src/site/markdown/change-the-configuration.md");
 
-  /** As after the installation of the package. */
-  private static final String NGINX =
+  /** As after the installation of sudo and nginx on Debian. */
+  private static final String PACKAGES =
       """
+      echo 'root ALL=(ALL:ALL) ALL' >>/etc/sudoers
+      echo 'Defaults secure_path="/usr/local/sbin:/usr/sbin:/usr/bin:/sbin:/bin"' >>/etc/sudoers
       printf '%s' "$0" >/etc/systemd/system/nginx.service
       mkdir -p /var/log/nginx
       mount -t tmpfs tmpfs /var/lib/nginx
@@ -44,7 +46,7 @@ class PlaybookIT {
   /** Ansible needs a UTF-8 locale, and must not write to the machine's home directory. */
   private static final String CONTROLLER =
       """
-      export HOME=/run/controller LC_ALL=C.UTF-8 ANSIBLE_PIPELINING=1
+      export HOME=/run/controller LC_ALL=C.UTF-8 ANSIBLE_PIPELINING=1 ANSIBLE_VERBOSITY=1
       mkdir -p $HOME
       cd $HOME
       """;
@@ -58,7 +60,7 @@ class PlaybookIT {
     LabCondition.need("nginx", "nginx");
     try (DatabaseLab hosts = DatabaseLab.withPackages(Carol.WITNESS)) {
       String unit = Files.readString(Path.of("/lib/systemd/system/nginx.service"));
-      hosts.dataNodes().forEach(it -> it.run("sh", "-ec", NGINX, unit).mustSucceed());
+      hosts.dataNodes().forEach(it -> it.run("sh", "-ec", PACKAGES, unit).mustSucceed());
 
       assertChanges(hosts, "alice 7", "bob 1");
 
@@ -123,6 +125,8 @@ class PlaybookIT {
     sh(hosts.bob, "echo 'work_mem = 9MB' >" + DatabaseLab.CONFIG_DIRECTORY + "/conf.d/local.conf");
     assertReport(hosts.alice, "apply", true, false);
     assertEquals("9MB", localSql(hosts.bob, "show work_mem"));
+    sh(hosts.bob, "rm " + DatabaseLab.CONFIG_DIRECTORY + "/conf.d/local.conf");
+    assertReport(hosts.alice, "apply", true, false);
     String text = sh(hosts.alice, "ha replica apply --restart </dev/null");
     assertTrue(text.contains("Nothing to do: "), text);
     assertFalse(text.contains("reloaded") || text.contains("warning"), text);

@@ -19,6 +19,7 @@ import heartbeat4j.linux.database.settings.SharedFiles.ConfigFile;
 import heartbeat4j.protocol.replication.model.DatabaseState.Data;
 import heartbeat4j.protocol.replication.model.UnmetCondition;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
@@ -49,12 +50,13 @@ public final class SettingsChange {
       "$1" -C shared_memory_size -D "$links" --data_directory="$links" --config_file="$3"
       """;
 
-  /** The time of the last reload in microseconds, then the TLS files, which a reload reads too. */
+  /** The time of the last reload in microseconds, then files that the server has read for it. */
   private static final String LOAD_QUERY =
       """
-      SELECT (extract(epoch FROM pg_conf_load_time()) * 1e6)::bigint,
-        current_setting('ssl_cert_file'), current_setting('ssl_key_file'),
-        current_setting('ssl_ca_file'), current_setting('ssl_crl_file');
+      SELECT (extract(epoch FROM pg_conf_load_time()) * 1e6)::bigint;
+      SELECT sourcefile FROM pg_settings WHERE sourcefile IS NOT NULL AND NOT pending_restart
+      UNION SELECT setting FROM pg_settings WHERE name ~ '^ssl_(ca|cert|crl|key)_file$'
+        AND setting <> '' AND current_setting('ssl') = 'on';
       """;
 
   private static final Duration TRIAL_MAX = Duration.ofSeconds(30);
@@ -181,23 +183,27 @@ public final class SettingsChange {
       return false;
     }
     String connection = ConnectionStrings.local(server.get());
-    List<String> row = PsqlSession.runOnce(cluster, connection, LOAD_QUERY, TRIAL_MAX).getFirst();
-    FileTime loadedAt = FileTime.from(Long.parseLong(row.getFirst()), TimeUnit.MICROSECONDS);
-    List<Path> paths = new ArrayList<>(new SharedFiles(cluster).findPaths());
-    row.stream()
-        .skip(1)
-        .filter(it -> !it.isEmpty())
-        .map(cluster.dataDirectory()::resolve)
-        .forEach(paths::add);
-    for (Path path : paths) {
+    List<List<String>> rows = PsqlSession.runOnce(cluster, connection, LOAD_QUERY, TRIAL_MAX);
+    var loadedAt = FileTime.from(Long.parseLong(rows.getFirst().getFirst()), TimeUnit.MICROSECONDS);
+    List<Path> read =
+        rows.stream().skip(1).map(it -> cluster.dataDirectory().resolve(it.getFirst())).toList();
+    for (Path path : Stream.concat(read.stream(), new SharedFiles(cluster).findPaths().stream()).toList()) {
       if (PathStamp.of(path).attributes().get("ctime") instanceof FileTime changedAt
-          && changedAt.compareTo(loadedAt) > 0) {
+          ? changedAt.compareTo(loadedAt) > 0 && !isChangedByDaemon(path)
+          : read.contains(path)) {
         return true;
       }
     }
     return primaryRestarts
         && cluster.data() == Data.PRIMARY
-        && paths.stream().anyMatch(it -> it.endsWith(ManagedSettings.LIMITS));
+        && PathStamp.exists(instance.configDirectory().resolve("conf.d/" + ManagedSettings.LIMITS));
+  }
+
+  /** The daemon loads the files of the role itself, and prepares a promotion in their directory. */
+  private static boolean isChangedByDaemon(Path path) {
+    return path.endsWith(ManagedSettings.SYNCHRONOUS)
+        || path.endsWith(ManagedSettings.UPSTREAM)
+        || Files.isDirectory(path);
   }
 
   /** Returns why the cluster's own sessions are refused afterwards, if they are. */
