@@ -80,15 +80,15 @@ class PlaybookIT {
   }
 
   private static void assertSecondRunIsIdle(DatabaseLab hosts) throws IOException {
-    List<String> before = startsAndReloads(hosts);
+    List<String> before = startTimes(hosts);
 
     assertChanges(hosts, "alice 0", "bob 0");
 
-    assertEquals(before, startsAndReloads(hosts));
+    assertEquals(before, startTimes(hosts));
   }
 
-  private static List<String> startsAndReloads(DatabaseLab hosts) {
-    String query = "select pg_postmaster_start_time(), pg_conf_load_time()";
+  private static List<String> startTimes(DatabaseLab hosts) {
+    String query = "select pg_postmaster_start_time()";
     return hosts.dataNodes().stream().map(it -> sh(it, STARTS) + localSql(it, query)).toList();
   }
 
@@ -122,10 +122,11 @@ class PlaybookIT {
     assertReport(hosts.alice, "apply --restart", true, false);
 
     // No file is copied, but bob's server has yet to load this one.
-    sh(hosts.bob, "echo 'work_mem = 9MB' >" + DatabaseLab.CONFIG_DIRECTORY + "/conf.d/local.conf");
+    String local = DatabaseLab.CONFIG_DIRECTORY + "/conf.d/local.conf";
+    sh(hosts.bob, "echo 'temp_buffers = 9MB' >" + local);
     assertReport(hosts.alice, "apply", true, false);
-    assertEquals("9MB", localSql(hosts.bob, "show work_mem"));
-    sh(hosts.bob, "rm " + DatabaseLab.CONFIG_DIRECTORY + "/conf.d/local.conf");
+    assertEquals("9MB", localSql(hosts.bob, "show temp_buffers"));
+    sh(hosts.bob, "rm " + local);
     assertReport(hosts.alice, "apply", true, false);
     String text = sh(hosts.alice, "ha replica apply --restart </dev/null");
     assertTrue(text.contains("Nothing to do: "), text);

@@ -97,7 +97,8 @@ final class ReplicaApply {
       // The installation also derives the managed files again, which may change them.
       List<ClusterNode> reloaded =
           nodes.keySet().stream().filter(it -> toReload.contains(it) || needsReload(it)).toList();
-      reloaded.forEach(this::reload);
+      // The others are signalled too, because a removed file does not always show.
+      nodes.keySet().forEach(it -> reload(it, reloaded.contains(it)));
       if (restarting) {
         restarts.restartReplicas();
       } else if (reloaded.isEmpty()) {
@@ -236,9 +237,8 @@ final class ReplicaApply {
     }
   }
 
-  private void reload(ClusterNode node) {
+  private void reload(ClusterNode node, boolean changed) {
     coordinator.report.begun = true;
-    coordinator.report.add(node.name, Kind.RELOAD, "PostgreSQL");
     List<String> refusals = node.settings.reloadServer(database);
     if (!refusals.isEmpty()) {
       throw new NodeException(
@@ -246,7 +246,10 @@ final class ReplicaApply {
               + "\nthe cluster needs local sessions of postgres without a password"
               + " (local all postgres peer)");
     }
-    coordinator.print(node.name + ": reloaded");
+    if (changed) {
+      coordinator.print(node.name + ": reloaded");
+      coordinator.report.add(node.name, Kind.RELOAD, "PostgreSQL");
+    }
   }
 
   private static String describe(ClusterNode node, List<String> errors) {

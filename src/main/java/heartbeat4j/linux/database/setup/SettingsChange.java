@@ -187,7 +187,8 @@ public final class SettingsChange {
     var loadedAt = FileTime.from(Long.parseLong(rows.getFirst().getFirst()), TimeUnit.MICROSECONDS);
     List<Path> read =
         rows.stream().skip(1).map(it -> cluster.dataDirectory().resolve(it.getFirst())).toList();
-    for (Path path : Stream.concat(read.stream(), new SharedFiles(cluster).findPaths().stream()).toList()) {
+    for (Path path :
+        Stream.concat(read.stream(), new SharedFiles(cluster).findPaths().stream()).toList()) {
       if (PathStamp.of(path).attributes().get("ctime") instanceof FileTime changedAt
           ? changedAt.compareTo(loadedAt) > 0 && !isChangedByDaemon(path)
           : read.contains(path)) {
