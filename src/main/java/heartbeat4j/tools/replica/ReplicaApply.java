@@ -238,7 +238,7 @@ final class ReplicaApply {
   }
 
   private void reload(ClusterNode node, boolean changed) {
-    coordinator.report.begun = true;
+    coordinator.report.begun |= changed;
     List<String> refusals = node.settings.reloadServer(database);
     if (!refusals.isEmpty()) {
       throw new NodeException(
