@@ -64,9 +64,10 @@ record OperatorRequests(
   void executeAndReply(
       Moment now, Policy policy, RequestId request, OperatorCommand operatorCommand) {
     if (operatorCommand instanceof OperatorCommand.Move move
+        && ownership.phase().isStable()
         && !move.to().equals(policy.self())
         && isOnlyOwner(policy, move.to(), move.group())) {
-      peerCommands.forwardToOwner(now, request, move, ownership.areHeartbeatsSuspended());
+      peerCommands.forwardToOwner(now, request, move);
       return;
     }
     boolean moves =

@@ -96,12 +96,10 @@ final class PeerCommands {
   }
 
   /** Only the owner knows whether it would keep the group, so its answer is the reply. */
-  void forwardToOwner(Moment now, RequestId request, OperatorCommand.Move move, boolean silent) {
+  void forwardToOwner(Moment now, RequestId request, OperatorCommand.Move move) {
     OptionalLong number = OptionalLong.of(request.number());
-    if (!silent) {
-      transmitter.send(
-          new Body.MoveRequest(move.group(), move.to(), move.left(), move.reason(), number));
-    }
+    transmitter.send(
+        new Body.MoveRequest(move.group(), move.to(), move.left(), move.reason(), number));
     Map<NodeName, String> results = new TreeMap<>();
     results.put(move.to(), "it has not confirmed that it keeps the group; see ha status");
     pending.add(new Pending(request, now.plus(WAIT), results.keySet(), results, /* move= */ true));
