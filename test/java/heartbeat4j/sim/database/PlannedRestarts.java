@@ -4,6 +4,7 @@ import static heartbeat4j.sim.world.Time.MILLISECOND;
 import static heartbeat4j.sim.world.Time.SECOND;
 
 import heartbeat4j.protocol.model.AdminSetting.Kind;
+import heartbeat4j.protocol.model.status.Status.GroupState;
 import heartbeat4j.protocol.model.step.Event;
 import heartbeat4j.sim.world.Machine;
 import heartbeat4j.sim.world.World;
@@ -51,7 +52,7 @@ public final class PlannedRestarts {
   /** Performs at most this many of the four steps. */
   void restart(Machine machine, int steps) {
     SimulatedServer server = database.server(machine.name());
-    if (!machine.isResponsive()) {
+    if (!machine.isResponsive() || isStartingGroup(machine)) {
       return;
     }
     world.trace(machine.name(), "OPERATOR runs ha replica apply --restart, steps: " + steps);
@@ -64,6 +65,14 @@ public final class PlannedRestarts {
             startOnceStopped(machine, steps, 100);
           }
         });
+  }
+
+  /** The command waits until the group runs. */
+  private static boolean isStartingGroup(Machine machine) {
+    return machine.status().stream()
+        .flatMap(it -> it.groups().stream())
+        .anyMatch(
+            it -> it.name().equals(ReplicatedGroup.NAME) && it.state() == GroupState.STARTING);
   }
 
   private void startOnceStopped(Machine machine, int steps, int pollsLeft) {
