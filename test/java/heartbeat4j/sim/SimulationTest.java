@@ -63,7 +63,6 @@ class SimulationTest {
   @ValueSource(
       strings = {
         "database",
-        "earlier-releases",
         "heartbeat3-peer",
         "heartbeat3-protocol",
         "held-disks",
@@ -73,7 +72,6 @@ class SimulationTest {
         "past-failures",
         "planned-moves",
         "quorum-off",
-        "release-switches",
         "reloads",
         "unmonitored-crashes"
       })
@@ -88,6 +86,15 @@ class SimulationTest {
   @Tag("long")
   @DisabledIfSystemProperty(named = "sim.seed", matches = ".+")
   void furtherFixedSeedsPass(String file) {
+    fixedSeedsPass(file);
+  }
+
+  /** Releases before 4.5.0, from which a cluster no longer upgrades directly. */
+  @ParameterizedTest
+  @ValueSource(strings = {"earlier-releases", "release-switches"})
+  @Tag("long")
+  @DisabledIfSystemProperty(named = "sim.seed", matches = ".+")
+  void fixedSeedsOfFormerReleasesPass(String file) {
     fixedSeedsPass(file);
   }
 
