@@ -1,7 +1,6 @@
 package heartbeat4j.tools;
 
 import heartbeat4j.GeneratedSection;
-import heartbeat4j.protocol.model.NextStep;
 import heartbeat4j.protocol.model.status.StatusProblem;
 import heartbeat4j.protocol.model.status.StatusProblem.Code;
 import heartbeat4j.protocol.model.status.StatusProblem.Severity;
@@ -20,9 +19,8 @@ class ProblemCodesPageTest {
   private static final Path SOURCE =
       Path.of("src/main/java", StatusProblem.class.getName().replace('.', '/') + ".java");
 
-  /** A command with its options and placeholders, or a directive with an underscore. */
-  private static final Pattern LITERAL =
-      Pattern.compile("\\bha (key |replica )?[a-z-]+( --[a-z-]+| [A-Z]{2,})*|\\b[a-z]+(_[a-z]+)+");
+  /** A directive with an underscore. */
+  private static final Pattern LITERAL = Pattern.compile("\\b[a-z]+(_[a-z]+)+");
 
   @Test
   void tableIsUpToDate() throws IOException {
@@ -34,7 +32,7 @@ class ProblemCodesPageTest {
             .map(code -> row(code, commentOf(code, source)))
             .collect(Collectors.joining());
 
-    String table = "\n| Code | Meaning | Remedy |\n| --- | --- | --- |\n" + rows + "\n";
+    String table = "\n| Code | Meaning |\n| --- | --- |\n" + rows + "\n";
     GeneratedSection.assertUpToDate(PAGE, getClass(), table);
   }
 
@@ -45,12 +43,7 @@ class ProblemCodesPageTest {
     String summary =
         problem.summary().replaceFirst("(?i)(^|(?<=(?:of|for|over) ))([a-z]+) (?=\\2\\b)", "");
     String meaning = (sentence(markLiterals(summary)) + " " + comment).strip();
-    return "| `%s` | %s | %s |\n".formatted(code.id(), meaning, sentence(problem.remedy()));
-  }
-
-  private static String sentence(NextStep step) {
-    String command = step.command().isEmpty() ? "" : " `" + step.command() + "`";
-    return sentence(markLiterals(step.advice()) + command + markLiterals(step.rest()));
+    return "| `%s` | %s |\n".formatted(code.id(), meaning);
   }
 
   private static String markLiterals(String message) {

@@ -72,8 +72,8 @@ public record StatusProblem(
   /**
    * The kinds of problem. Monitoring rules depend on the names: add, but never rename.
    *
-   * <p>The manual's table of problem codes is generated from each constant's summary, remedy and
-   * comment, so the comments are written for operators.
+   * <p>The manual's table of problem codes is generated from each constant's summary and comment,
+   * so the comments are written for operators.
    */
   public enum Code {
     /** That includes a clean shutdown. */
@@ -81,7 +81,7 @@ public record StatusProblem(
     NODE_STARTING(
         "node %s has not joined the cluster yet",
         "wait for its startup to finish, or run `ha explain %s`"),
-    /** Critical. The guarantees do not hold with it. */
+    /** Critical. */
     NODE_VERSION_UNSUPPORTED(
         "node %s runs an unsupported version of heartbeat4j", "upgrade heartbeat4j on %s"),
     PING_NODE_DEAD("ping node %s does not reply", "check %s and the route to it"),
@@ -101,7 +101,7 @@ public record StatusProblem(
     TIEBREAKER_UNREACHABLE(
         "node %s reaches too few tie-breakers",
         "check that %s can ping the tie-breakers; until then, do not stop or reboot its peer"),
-    /** Critical. The node runs nothing. */
+    /** Critical. */
     NO_QUORUM(
         "node %s has no quorum", "start or reconnect nodes until more than half are in contact"),
     FENCING_PENDING(
@@ -121,7 +121,6 @@ public record StatusProblem(
     FENCE_DEVICE_FAILED(
         "a fence device of %s is not operational",
         "check the device and its credentials; test it with `ha fence --dry-run`"),
-    /** The device is missing, busy or unsuitable, or has failed. */
     WATCHDOG_FAILED(
         "the watchdog of %s needs attention", "check the watchdog device and the log of %s"),
     RESPAWN_FAILED(
@@ -136,7 +135,7 @@ public record StatusProblem(
     CONFIGURATION_INVALID(
         "the configuration files of %s cannot be loaded",
         "run `ha check` as root on %s, correct the files and run ha reload"),
-    /** For example, another user can change a resource script. A starting daemon accepts that. */
+    /** For example, another user can change a resource script. */
     CONFIGURATION_UNSAFE(
         "the configuration of %s has a fault that a change must not introduce",
         "run `ha check` as root on %s, correct the fault and run ha reload"),
@@ -231,9 +230,6 @@ public record StatusProblem(
     STORAGE_CONFLICT(
         "two lines of haresources damage each other's storage",
         "run `ha check`, and correct haresources"),
-    /**
-     * The resource is down, disconnected or being resynchronised, or one of its disks has failed.
-     */
     DRBD_DEGRADED(
         "the disks of a DRBD resource of %s are not all up to date",
         "wait for the resynchronisation, or repair the link or disk and run `drbdadm adjust all`"
@@ -255,7 +251,7 @@ public record StatusProblem(
     /** Critical if no other node runs it. */
     GROUP_FAILED(
         SubjectType.GROUP, "group %s has failed to start", "fix the cause, then run `ha clear %s`"),
-    /** Critical. No other node may start it. */
+    /** Critical. */
     GROUP_BLOCKED(
         SubjectType.GROUP,
         "group %s could not be stopped",
@@ -382,7 +378,6 @@ public record StatusProblem(
         SubjectType.GROUP,
         "a replica of a database of group %s does not stream",
         "if it lasts, check its database log and its connection to the primary"),
-    /** Its data is missing, foreign, outdated or diverged. */
     REPLICA_NEEDS_COPY(
         SubjectType.GROUP,
         "a replica of a database of group %s needs a full copy",
@@ -399,10 +394,7 @@ public record StatusProblem(
         SubjectType.GROUP,
         "the replication record of a database of group %s is incomplete",
         "start all members, and check their state directories"),
-    /**
-     * Critical. After the {@code timeout} of {@code replication}, the primary may not or cannot
-     * continue alone.
-     */
+    /** Critical. */
     COMMITS_WAITING(
         SubjectType.GROUP,
         "commits to a database of group %s wait for a replica",
