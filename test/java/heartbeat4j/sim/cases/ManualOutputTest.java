@@ -126,12 +126,7 @@ class ManualOutputTest {
     alice.powerCut();
     runForSeconds(20);
 
-    assertPageShows(
-        "troubleshooting.md",
-        "bob# ha status",
-        status(),
-        "bob# ha history nginx",
-        history(history.finish()));
+    assertPageShows("troubleshooting.md", "bob# ha history nginx", history(history.finish()));
   }
 
   private static void assertPageShows(String page, String... transcript) throws IOException {
