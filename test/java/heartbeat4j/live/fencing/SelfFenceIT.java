@@ -43,8 +43,9 @@ class SelfFenceIT {
       LabHost beta = lab.host("beta");
       lab.hosts().forEach(LabHost::startDaemon);
       ThreeNodesIT.awaitOwner(lab, "a", "alpha");
-      String status = beta.command("ha", "status", "--verbose").text();
-      assertTrue(status.contains("not armed"), status);
+      lab.await(
+          "beta reports that it has no device",
+          () -> beta.command("ha", "status", "--verbose").text().contains("not armed"));
       assertFalse(
           lab.host("gamma").log("ha-log").contains(ProductText.WATCHDOG.text()), lab::diagnostics);
 
