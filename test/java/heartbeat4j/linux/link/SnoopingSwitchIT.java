@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 
 /** Multicast links through a Linux bridge with snooping, on a host that drops its queries. */
 @Tag("lab")
+@Tag("long")
 class SnoopingSwitchIT {
   private static final List<String> GROUPS = List.of("239.192.0.51", "ff12::1:2", "ff15::1:3");
 

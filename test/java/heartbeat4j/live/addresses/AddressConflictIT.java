@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -168,6 +169,7 @@ class AddressConflictIT {
 
   /** The host of a killed Heartbeat 3 keeps the address and answers for it. */
   @Test
+  @Tag("long")
   void aDeadHeartbeat3ThatStillAnswersIsWaitedForAndThenOverridden() {
     RowCluster.run(
         () -> RowCluster.build(Pair.HEARTBEAT3_PRIMARY, "off"),

@@ -424,6 +424,7 @@ class DirectorIT {
 
   /** Each group has its own load balancer configuration and preferred node. */
   @Test
+  @Tag("long")
   void bothNodesBalanceAtTheSameTime() {
     try (Lab lab = build()) {
       LabHost alice = lab.host("alice");

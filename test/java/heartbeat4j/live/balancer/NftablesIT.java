@@ -157,6 +157,7 @@ class NftablesIT {
   }
 
   @Test
+  @Tag("long")
   void persistentClientsAndUdpFlowsFollowTheServers() throws IOException {
     String persistent =
         service(SECOND_PORT, "real = 192.0.2.7 masq", "real = 192.0.2.8 masq", "persistent = 600");

@@ -17,11 +17,13 @@ import heartbeat4j.live.lab.SvcLog;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code ha plan} with real daemons: it changes nothing, and the change then does what it says. */
 @LabTest
 @Order(2)
+@Tag("long")
 class PlanIT {
   private static final String NEXT = "/etc/ha.d/next";
   private static final String NEW_RESOURCES = Cluster.RESOURCES.replace("Svc::s", "Svc::s Svc::t");

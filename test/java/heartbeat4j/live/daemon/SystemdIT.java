@@ -17,6 +17,7 @@ import heartbeat4j.live.lab.SvcLog;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The shipped unit, run by a real systemd on each host. */
@@ -188,6 +189,7 @@ public class SystemdIT {
   }
 
   @Test
+  @Tag("long")
   void operatorErrorsAndAManualStopAreReportedAndCauseNoRestart() {
     try (Cluster cluster = Cluster.withSystemd("off", "initdead 6")) {
       LabHost host = cluster.primary;

@@ -131,6 +131,7 @@ class FailoverSafeguardsIT {
   }
 
   @Test
+  @Tag("long")
   void failbackOfAFlappingGroupIsDeferred() {
     try (Cluster cluster = Cluster.running(Pair.BOTH_HEARTBEAT4J, "on", "flap_damping 3 60")) {
       powerCyclePrimary(cluster);

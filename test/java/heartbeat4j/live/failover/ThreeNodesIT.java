@@ -14,6 +14,7 @@ import heartbeat4j.live.lab.Shell;
 import heartbeat4j.live.lab.SvcLog;
 import java.util.List;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Three heartbeat4j nodes: the majority owns all groups, and nothing runs twice. */
@@ -117,6 +118,7 @@ public class ThreeNodesIT {
   }
 
   @Test
+  @Tag("long")
   void aOneWayLinkCausesNoTakeover() {
     try (Lab lab = running(TOLERANT_TIMES);
         ArpWatch watch = ArpWatch.start(lab, Cluster.FLOATING)) {
@@ -160,6 +162,7 @@ public class ThreeNodesIT {
   }
 
   @Test
+  @Tag("long")
   void restartsMoveNothingAndAManualMoveLasts() {
     // The lease must outlast the stalls of a busy machine.
     try (Lab lab = running("deadtime 10")) {

@@ -16,6 +16,7 @@ import heartbeat4j.live.lab.Shell;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An observer watches a cluster of Heartbeat 3.0.6, which must not notice it. */
@@ -164,6 +165,7 @@ class ObserveIT {
 
   /** Unicast packets go to the socket that was bound last: the observer must bind none. */
   @Test
+  @Tag("long")
   void unicastPacketsStillReachTheDaemonOnTheSameHost() {
     try (Lab lab = lab(UNICAST, "primary", "secondary")) {
       followAUnicastPair(lab);

@@ -45,6 +45,7 @@ class FromKeepalivedIT {
   /** A script has the cloud provider move the address, and retries when the API fails. */
   @ParameterizedTest
   @EnumSource
+  @Tag("long")
   void aReservedAddressFollowsTheWebServer(Origin origin) {
     try (WebPair pair = WebPair.up()) {
       LabCloud cloud = LabCloud.openAlone(pair.lab);

@@ -15,11 +15,13 @@ import heartbeat4j.protocol.model.message.Body;
 import java.io.IOException;
 import java.nio.file.Files;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 
 /** The channel to Heartbeat 3.0.6 when packets are duplicated, delayed, reordered or lost. */
 @LabTest
 @Order(2)
+@Tag("long")
 class PacketReorderingIT {
   private static final String DROP_MARKER = "swallowed-by-the-road";
 

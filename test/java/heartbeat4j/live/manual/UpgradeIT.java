@@ -19,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.Test;
  */
 @LabTest
 @Order(1)
+@Tag("long")
 class UpgradeIT {
   private static final Path PAGE = Path.of("src/site/markdown/migrate-from-heartbeat-3.md");
   private static final Path REPORT = Path.of("target/upgrade.txt");

@@ -14,11 +14,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Applications with the default settings of their drivers, in a long query during a move. */
 @LabTest
 @Order(2)
+@Tag("long")
 class DatabaseClientsIT {
   private static final Path JDBC = Path.of("/usr/share/java/postgresql.jar");
   private static final Path PSYCOPG = Path.of("/usr/lib/python3/dist-packages/psycopg2");

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A real ext4 that the kernel keeps open after its unmount stays away from the peer. */
@@ -45,6 +46,7 @@ class DeviceReleaseIT {
   }
 
   @Test
+  @Tag("long")
   void startsAndMovesWaitForAContainerAFreezeAndAnOpenFile() throws IOException {
     try (DiskImage disk = new DiskImage();
         Cluster cluster = Cluster.build(Pair.BOTH_HEARTBEAT4J, "off", 1)) {

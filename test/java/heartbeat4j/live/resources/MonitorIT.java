@@ -10,6 +10,7 @@ import heartbeat4j.live.lab.LabHost;
 import heartbeat4j.live.lab.LabTest;
 import heartbeat4j.live.lab.SvcLog;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A service dies while its node lives. */
@@ -65,6 +66,7 @@ class MonitorIT {
   }
 
   @Test
+  @Tag("long")
   void aServiceThatRunsButFailsItsCommandIsRestartedAndThenMoved() {
     String line = "monitor Svc::p interval=500ms grace=0 command=\"test ! -e /run/sick -a s3cret\"";
     try (Cluster cluster = Cluster.running("on", line)) {
