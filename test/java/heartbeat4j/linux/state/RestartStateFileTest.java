@@ -3,6 +3,7 @@ package heartbeat4j.linux.state;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import heartbeat4j.protocol.membership.RestartState;
+import heartbeat4j.protocol.membership.RestartState.Failure;
 import heartbeat4j.protocol.model.Generation;
 import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeName;
@@ -16,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,6 +45,9 @@ class RestartStateFileTest {
               Moment.NEVER,
               new GroupName("IPaddr::192.0.2.10/24"),
               new Moment(700)),
+          List.of(
+              new Failure(new GroupName("mail"), OptionalInt.of(1), new Moment(300)),
+              new Failure(new GroupName("Svc::a"), OptionalInt.empty(), new Moment(400))),
           Map.of(new GroupName("web"), Role.MASTER, new GroupName("mail"), Role.BACKUP));
 
   @TempDir private Path directory;
@@ -73,12 +78,34 @@ class RestartStateFileTest {
             /* clusterFormed= */ false,
             STATE.peers(),
             STATE.manualMoves(),
+            STATE.failures(),
             STATE.roles());
 
     new RestartStateFile(directory, BOOT).write(WRITER, waiting);
 
     assertEquals(formed, Files.readString(file));
     assertEquals(Optional.of(waiting), take(BOOT, WRITER));
+  }
+
+  @Test
+  void failuresAddNoLineThatEarlierVersionsWouldReject() throws IOException {
+    assertEquals(
+        """
+        7 41 900 true
+        bob OFF 3 17 500 8000000000 4
+        move 700 IPaddr::192.0.2.10/24
+        move never web
+        role BACKUP mail
+        role MASTER web
+        """,
+        Files.readString(directory.resolve("restart_state")));
+  }
+
+  @Test
+  void failuresThatAnEarlierVersionHasLeftBehindAreIgnored() throws IOException {
+    Files.writeString(directory.resolve("restart_state"), "7 42 2000 true\n");
+
+    assertEquals(List.of(), take(BOOT, new Generation(42)).orElseThrow().failures());
   }
 
   @Test

@@ -4,6 +4,7 @@ import heartbeat4j.linux.DurableFile;
 import heartbeat4j.linux.Outcome;
 import heartbeat4j.protocol.membership.RestartState;
 import heartbeat4j.protocol.membership.RestartState.AbsentPeer;
+import heartbeat4j.protocol.membership.RestartState.Failure;
 import heartbeat4j.protocol.model.Generation;
 import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeName;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -28,7 +30,9 @@ import java.util.regex.Pattern;
  * notified role ("role ROLE GROUP"); times are nanoseconds since the boot.
  *
  * <p>The empty file restart_waiting accompanies it if the cluster had not formed, because version
- * 4.2.0 would discard a state with a further line or field.
+ * 4.2.0 would discard a state with a further line or field. So would 4.5.0, and the failures are
+ * therefore in restart_failures, as "GROUP INDEX TIME" or "GROUP start TIME". That file repeats the
+ * first line, because a daemon of 4.5.0 leaves it behind.
  */
 public final class RestartStateFile {
   private static final Pattern HEADER = Pattern.compile("\\d+ \\d{1,18} \\d{1,18} (true|false)");
@@ -39,7 +43,10 @@ public final class RestartStateFile {
 
   private static final Pattern ROLE = Pattern.compile("role (MASTER|BACKUP|FAULT|STOP) \\S+");
 
+  private static final Pattern FAILURE = Pattern.compile("\\S+ (start|\\d{1,9}) \\d{1,18}");
+
   private final Path file;
+  private final Path failuresFile;
   private final Path waitingMarker;
   private final String boot;
 
@@ -50,6 +57,7 @@ public final class RestartStateFile {
    */
   public RestartStateFile(Path runDirectory, long boot) {
     this.file = runDirectory.resolve("restart_state");
+    this.failuresFile = runDirectory.resolve("restart_failures");
     this.waitingMarker = runDirectory.resolve("restart_waiting");
     this.boot = Long.toUnsignedString(boot);
   }
@@ -59,6 +67,11 @@ public final class RestartStateFile {
     StringBuilder text = new StringBuilder();
     text.append(
         "%s %s %s %s\n".formatted(boot, writer, state.until().nanos(), state.majorityDecided()));
+    StringBuilder failures = new StringBuilder(text);
+    for (Failure it : state.failures()) {
+      String source = it.resource().isEmpty() ? "start" : String.valueOf(it.resource().getAsInt());
+      failures.append("%s %s %s\n".formatted(it.group(), source, it.at().nanos()));
+    }
     for (AbsentPeer peer : state.peers()) {
       text.append(
           "%s %s %s %s %s %s %s\n"
@@ -85,6 +98,7 @@ public final class RestartStateFile {
       } else {
         DurableFile.replace(waitingMarker, new byte[0]);
       }
+      DurableFile.replace(failuresFile, failures.toString().getBytes(StandardCharsets.UTF_8));
       DurableFile.replace(file, text.toString().getBytes(StandardCharsets.UTF_8));
       return new Outcome.Done();
     } catch (IOException e) {
@@ -133,10 +147,34 @@ public final class RestartStateFile {
         return Optional.empty();
       }
     }
+    List<Failure> failures = takeFailures(lines.getFirst());
     Moment until = new Moment(Long.parseLong(header[2]));
     return Optional.of(
         new RestartState(
-            until, Boolean.parseBoolean(header[3]), clusterFormed, peers, moves, roles));
+            until, Boolean.parseBoolean(header[3]), clusterFormed, peers, moves, failures, roles));
+  }
+
+  private List<Failure> takeFailures(String header) {
+    try {
+      List<String> lines = Files.readAllLines(failuresFile);
+      Files.delete(failuresFile);
+      return lines.stream()
+          .dropWhile(it -> !it.equals(header))
+          .filter(FAILURE.asMatchPredicate())
+          .map(it -> parseFailure(it.split(" ", -1)))
+          .toList();
+    } catch (IOException _) {
+      return List.of();
+    }
+  }
+
+  private static Failure parseFailure(String[] fields) {
+    return new Failure(
+        new GroupName(fields[0]),
+        fields[1].equals("start")
+            ? OptionalInt.empty()
+            : OptionalInt.of(Integer.parseInt(fields[1])),
+        new Moment(Long.parseLong(fields[2])));
   }
 
   private static AbsentPeer parsePeer(String[] fields) {

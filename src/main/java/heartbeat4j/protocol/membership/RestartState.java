@@ -9,17 +9,19 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 
 /**
- * What a daemon knows about absent peers, manual moves and its roles when it exits for a planned
- * restart. It is valid only for the daemon that directly follows on the same host, without a
- * reboot.
+ * What a daemon knows about absent peers, manual moves, failures and its roles when it exits for a
+ * planned restart. It is valid only for the daemon that directly follows on the same host, without
+ * a reboot.
  *
  * @param until the end of the announced restart, after which peers may have taken over
  * @param majorityDecided ownership required the votes of a majority
  * @param clusterFormed the startup wait was over, so {@code wait_for_all} does not apply again
  * @param manualMoves the groups that an operator has moved here, and when each may fail back
+ * @param failures those that keep groups away from this node
  * @param roles the role last notified for each group
  */
 public record RestartState(
@@ -28,6 +30,7 @@ public record RestartState(
     boolean clusterFormed,
     List<AbsentPeer> peers,
     Map<GroupName, Moment> manualMoves,
+    List<Failure> failures,
     Map<GroupName, Role> roles) {
   /** Why an absent peer is known to run nothing. */
   public enum Reason {
@@ -58,7 +61,15 @@ public record RestartState(
       Duration voteTimeout,
       Generation upTo) {}
 
+  /**
+   * A failed start of a group, or a monitored resource that has failed with no restart left.
+   *
+   * @param resource the index of that resource in the group; empty for a failed start
+   */
+  public record Failure(GroupName group, OptionalInt resource, Moment at) {}
+
   public RestartState {
+    failures = List.copyOf(failures);
     peers = List.copyOf(peers);
     manualMoves = Collections.unmodifiableMap(new TreeMap<>(manualMoves));
     roles = Collections.unmodifiableMap(new TreeMap<>(roles));

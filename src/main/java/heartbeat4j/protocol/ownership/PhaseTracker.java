@@ -36,6 +36,8 @@ public final class PhaseTracker {
   /** From the daemon before a planned restart; cleared when this node has joined. */
   private final Map<GroupName, Moment> inheritedMoves = new TreeMap<>();
 
+  private final Map<GroupName, Moment> inheritedFailedStarts = new TreeMap<>();
+
   public PhaseTracker(Transmitter transmitter, ResourceTable resources, Outbox outbox) {
     this.transmitter = transmitter;
     this.resources = resources;
@@ -91,9 +93,22 @@ public final class PhaseTracker {
             .findFirst();
   }
 
+  void inheritFailedStart(GroupName group, Moment at) {
+    inheritedFailedStarts.put(group, at);
+  }
+
+  /** When the bundle failed to start here under the previous daemon. */
+  Optional<Moment> inheritedFailedStart(Bundle bundle) {
+    return bundle.groupNames().stream()
+        .filter(inheritedFailedStarts::containsKey)
+        .map(inheritedFailedStarts::get)
+        .findFirst();
+  }
+
   /** Marks this generation as joined and enters the next phase. */
   void markJoined(Phase next) {
     inheritedMoves.clear();
+    inheritedFailedStarts.clear();
     if (everJoined) {
       transitionTo(next, "the way groups move between nodes has changed");
       return;

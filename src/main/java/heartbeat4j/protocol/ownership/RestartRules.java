@@ -5,9 +5,11 @@ import static heartbeat4j.protocol.model.Notice.Level.INFO;
 import heartbeat4j.protocol.membership.Peer;
 import heartbeat4j.protocol.membership.RestartState;
 import heartbeat4j.protocol.membership.RestartState.AbsentPeer;
+import heartbeat4j.protocol.membership.RestartState.Failure;
 import heartbeat4j.protocol.membership.RestartState.Reason;
 import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.message.OwnershipReport.Stance;
 import heartbeat4j.protocol.model.policy.Policy;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.step.Role;
@@ -18,14 +20,16 @@ import heartbeat4j.protocol.safety.voting.Electorate;
 import heartbeat4j.protocol.safety.voting.OffEvidence;
 import heartbeat4j.protocol.safety.voting.PeerOwnershipState;
 import heartbeat4j.protocol.safety.voting.Voting;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 
 /**
  * Decides whether the cluster survives a planned restart of this daemon, and what the next daemon
- * inherits about absent peers and manual moves.
+ * inherits about absent peers, manual moves and failures.
  *
  * <p>Inheriting is as safe as losing all packets for the length of the restart. A peer that boots
  * meanwhile waits for this node for longer than the restart may take, or needs a majority without
@@ -148,6 +152,7 @@ public final class RestartRules {
                 it -> knownInactiveReason(now, it).map(reason -> toAbsentPeer(it, reason)).stream())
             .toList(),
         manualMoveEndTimes(),
+        failures(),
         roles);
   }
 
@@ -161,6 +166,19 @@ public final class RestartRules {
               end -> candidacy.bundle().groupNames().forEach(group -> moves.put(group, end)));
     }
     return moves;
+  }
+
+  private List<Failure> failures() {
+    List<Failure> failures = new ArrayList<>(context.resources().captureMonitorFailures());
+    for (Candidacy candidacy : candidacies.all()) {
+      if (candidacy.stance() == Stance.UNFIT) {
+        for (GroupName group : candidacy.bundle().groupNames()) {
+          failures.add(
+              new Failure(group, OptionalInt.empty(), candidacy.claim().stanceEnteredAt()));
+        }
+      }
+    }
+    return failures;
   }
 
   private Optional<Reason> knownInactiveReason(Moment now, PeerOwnershipState member) {
@@ -196,6 +214,7 @@ public final class RestartRules {
   /** Applies the previous daemon's state; names that are no longer members are ignored. */
   public void restoreState(RestartState state) {
     context.phaseTracker().inheritManualMoves(state.manualMoves());
+    state.failures().forEach(this::restoreFailure);
     // The peers take nothing over before then, and may be restarting their daemons too.
     electorate.majority().extendStartupGrace(state.until());
     boolean sameRules =
@@ -204,6 +223,14 @@ public final class RestartRules {
             : !state.majorityDecided() && electorate.onlyPeer().isPresent();
     for (AbsentPeer absent : state.peers()) {
       electorate.findPeer(absent.name()).ifPresent(it -> restoreAbsentPeer(it, absent, sameRules));
+    }
+  }
+
+  private void restoreFailure(Failure failure) {
+    if (failure.resource().isPresent()) {
+      context.resources().restoreMonitorFailure(failure);
+    } else {
+      context.phaseTracker().inheritFailedStart(failure.group(), failure.at());
     }
   }
 

@@ -593,6 +593,8 @@ public final class VotingOwnership implements OwnershipProtocol {
         phaseTracker
             .manualMoveEnd(each.bundle())
             .ifPresent(table.placementOf(each)::inheritManualMove);
+      } else {
+        phaseTracker.inheritedFailedStart(each.bundle()).ifPresent(each::restoreFailedStart);
       }
     }
     phaseTracker.markJoined(electorate.hasLegacyPeer() ? new Phase.Starting() : new Phase.Stable());

@@ -106,7 +106,10 @@ public class BundlePlacement implements PlacementAdvisor {
     boolean abandoned =
         !voting.eligibility().isAnyPeerEligible(now, claim)
             && !electorate.isHeldByPeer(now, claim.name());
-    return abandoned
+    // A restarted daemon joins before it has the current reports of its peers.
+    boolean unknown =
+        claim.isFailedStartInherited() && electorate.mayBeRunningOnPeer(now, claim.name());
+    return (abandoned && !unknown)
         || now.hasReached(failedStartExpiresAt())
         || electorate.incomingHandover(claim.name()).filter(Handover::manual).isPresent();
   }

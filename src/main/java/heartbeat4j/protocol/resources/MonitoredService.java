@@ -389,7 +389,20 @@ final class MonitoredService {
     unsuccessfulRestarts = 0;
   }
 
+  /** Makes this node unhealthy, as it was under the previous daemon. */
+  void restoreFailure(Moment at) {
+    healthy = false;
+    restarts = monitor.restarts();
+    failedAt = at;
+    retryAt = at.plus(GroupRunner.RETRY);
+    failure = resource + " failed before the daemon was restarted";
+  }
+
   // ---- derived state ----
+
+  Moment failedAt() {
+    return failedAt;
+  }
 
   boolean hasRecordedFailures() {
     return !healthy || down || restarts > 0;

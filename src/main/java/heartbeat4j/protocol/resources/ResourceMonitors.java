@@ -4,6 +4,7 @@ import static heartbeat4j.protocol.model.Notice.Level.ERROR;
 import static heartbeat4j.protocol.model.Notice.Level.INFO;
 import static heartbeat4j.protocol.model.Notice.Level.WARN;
 
+import heartbeat4j.protocol.membership.RestartState.Failure;
 import heartbeat4j.protocol.model.Durations;
 import heartbeat4j.protocol.model.Formats;
 import heartbeat4j.protocol.model.Moment;
@@ -25,6 +26,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.stream.Stream;
 
 /** The monitored resources of one group: which to check next, and which to restart. */
@@ -252,6 +254,18 @@ final class ResourceMonitors {
 
   Stream<Resource> unhealthyResources() {
     return services.stream().filter(MonitoredService::isUnhealthy).map(MonitoredService::resource);
+  }
+
+  Stream<Failure> captureFailures() {
+    return services.stream()
+        .filter(MonitoredService::isUnhealthy)
+        .map(it -> new Failure(group, OptionalInt.of(it.index()), it.failedAt()));
+  }
+
+  void restoreFailure(Failure failure) {
+    services.stream()
+        .filter(it -> it.index() == failure.resource().orElseThrow())
+        .forEach(it -> it.restoreFailure(failure.at()));
   }
 
   void clearFailures(String reason) {

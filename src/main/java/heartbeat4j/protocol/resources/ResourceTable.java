@@ -2,6 +2,7 @@ package heartbeat4j.protocol.resources;
 
 import static heartbeat4j.protocol.model.Invariants.check;
 
+import heartbeat4j.protocol.membership.RestartState.Failure;
 import heartbeat4j.protocol.model.CommandResult;
 import heartbeat4j.protocol.model.Holdings;
 import heartbeat4j.protocol.model.Moment;
@@ -822,6 +823,14 @@ public final class ResourceTable implements LocalResources {
     runners.forEach((name, runner) ->
         runner.monitors().unhealthyReason().ifPresent(reason -> monitorFailures.put(name, reason)));
     return monitorFailures;
+  }
+
+  public List<Failure> captureMonitorFailures() {
+    return runners.values().stream().flatMap(it -> it.monitors().captureFailures()).toList();
+  }
+
+  public void restoreMonitorFailure(Failure failure) {
+    findRunner(failure.group()).ifPresent(it -> it.monitors().restoreFailure(failure));
   }
 
   Optional<String> monitorFailure(GroupName name) {

@@ -140,9 +140,9 @@ public final class Candidacy {
     return claim.cause() == Cause.REGROUPED;
   }
 
-  /** For {@code ha plan}: copies a failed start from the real cluster, whatever the stance. */
-  public void restoreFailedStart(Moment now) {
-    setStance(now, Stance.UNFIT, Cause.ORDINARY);
+  /** Copies a failed start from the previous daemon, or from the real cluster for a plan. */
+  public void restoreFailedStart(Moment failedAt) {
+    setStance(failedAt, Stance.UNFIT, Cause.INHERITED);
   }
 
   private void applyTransition(Moment now, Transition transition) {

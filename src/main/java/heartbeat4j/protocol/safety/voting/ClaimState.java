@@ -24,7 +24,9 @@ public final class ClaimState {
     /** In the stance FOUND: a reload has moved running groups into this bundle. */
     REGROUPED,
     /** In the stance RELEASING: a start has failed, so the release ends in the stance UNFIT. */
-    FAILED_START
+    FAILED_START,
+    /** In the stance UNFIT: the start has failed under the previous daemon. */
+    INHERITED
   }
 
   private final ResourceTable resources;
@@ -68,6 +70,10 @@ public final class ClaimState {
 
   public Stance stance() {
     return stance;
+  }
+
+  public boolean isFailedStartInherited() {
+    return cause == Cause.INHERITED;
   }
 
   Cause cause() {

@@ -330,7 +330,7 @@ public final class Electorate {
   // ---- claims ----
 
   /** Whether another node owns the group or may still be running it. */
-  boolean mayBeRunningOnPeer(Moment now, GroupName group) {
+  public boolean mayBeRunningOnPeer(Moment now, GroupName group) {
     return anyPeerMatches(member -> member.mayBeRunning(now, group));
   }
 
