@@ -52,9 +52,11 @@ public final class Preemption {
     this.health = context.health();
   }
 
-  /** Records a move to or from this node, for flap damping. */
+  /** Records a move to or from this node, for flap damping. An empty bundle interrupts nothing. */
   void recordMove(Moment now, boolean planned) {
-    damping.recordMove(now, electorate.policy().flaps(), planned);
+    if (!claim.bundle().isEmpty()) {
+      damping.recordMove(now, electorate.policy().flaps(), planned);
+    }
   }
 
   /** This node now owns the group, possibly through a handover. */
@@ -333,7 +335,10 @@ public final class Preemption {
     if (electorate.wouldRestartUnderOtherHaresources(to, claim)) {
       return Optional.of("%s has a different haresources".formatted(to));
     }
-    return context.failbackSchedule().deferralReason(now, to, targetHealthySince);
+    // The delayed failback of an empty bundle would only unsettle the pair again later.
+    return claim.bundle().isEmpty()
+        ? Optional.empty()
+        : context.failbackSchedule().deferralReason(now, to, targetHealthySince);
   }
 
   /** Whether a move is held back, for example until the target's health is known. */
