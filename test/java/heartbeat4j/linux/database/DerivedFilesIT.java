@@ -92,6 +92,29 @@ class DerivedFilesIT extends ServerPair {
     assertEquals("4MB", alice.sql("SHOW work_mem"));
   }
 
+  /** The daemon's sessions override work_mem, and pg_settings omits custom settings. */
+  @Test
+  void removedFileNeedsAReloadWhateverItHasSet() throws IOException {
+    SettingsChange change = new SettingsChange(alice.instance, alice.members);
+    writeManagedFiles(alice);
+    Path memory = Files.writeString(file(alice, "memory.conf"), "work_mem = 7MB\n");
+    reload(alice);
+    awaitTrue("it is loaded", () -> !change.needsReload(false));
+
+    Files.delete(memory);
+    assertTrue(change.needsReload(false));
+
+    Path custom = Files.writeString(file(alice, "app.conf"), "app.mode = 1\n");
+    change.reload();
+    awaitTrue("it is loaded", () -> !change.needsReload(false));
+
+    Files.delete(custom);
+    assertTrue(change.needsReload(false));
+
+    change.reload();
+    awaitTrue("it is unloaded", () -> !change.needsReload(false));
+  }
+
   @Test
   void limitsFollowThePrimaryAndOutlastAPromotionUntilTheOperatorRaisesThem() throws IOException {
     alice.configure("max_wal_senders = 12\n");

@@ -2,6 +2,7 @@ package heartbeat4j.linux.database;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.StoredData;
 import heartbeat4j.linux.FileUser;
@@ -14,6 +15,8 @@ import heartbeat4j.linux.database.cluster.PostgresqlConfig;
 import heartbeat4j.linux.database.cluster.PostgresqlInstance;
 import heartbeat4j.linux.database.cluster.ReplicaNames;
 import heartbeat4j.linux.database.settings.AccessRules;
+import heartbeat4j.linux.database.settings.ManagedSettings;
+import heartbeat4j.linux.database.settings.SharedFiles;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.replication.model.Requirement;
 import java.io.IOException;
@@ -75,6 +78,28 @@ class StoredDatabaseFilesTest {
         new DiskLayout(open(7, "volume")).logParent());
   }
 
+  @Test
+  void onlyARemovedFileOfTheOperatorIsMissedUntilTheNextRecord() throws IOException {
+    PostgresqlCluster bob = open(7, "database/bob");
+    Path included = new ManagedSettings(bob).directory();
+    Path custom = Files.writeString(included.resolve("my app.conf"), "app.mode = 1\n");
+    assertFalse(reread(bob).isRecordedFileMissing());
+    reread(bob).recordFiles();
+
+    Files.delete(included.resolve(ManagedSettings.SYNCHRONOUS));
+    assertFalse(reread(bob).isRecordedFileMissing());
+
+    Files.delete(custom);
+    assertTrue(reread(bob).isRecordedFileMissing());
+
+    reread(bob).recordFiles();
+    assertFalse(reread(bob).isRecordedFileMissing());
+  }
+
+  private static SharedFiles reread(PostgresqlCluster cluster) throws IOException {
+    return new SharedFiles(read(cluster.instance(), cluster.dataDirectory()));
+  }
+
   private static Requirement requirementOf(PostgresqlCluster cluster) {
     return ReplicaNames.parse(
         cluster.config().value("synchronous_standby_names").orElseThrow(), NODES);
@@ -86,6 +111,11 @@ class StoredDatabaseFilesTest {
     Path files =
         StoredData.copy(format, scenario, Files.createDirectories(instance.configDirectory()));
     Files.writeString(instance.configFile(), "include_dir = 'conf.d'\n");
+    return read(instance, files);
+  }
+
+  private static PostgresqlCluster read(PostgresqlInstance instance, Path files)
+      throws IOException {
     FileUser owner =
         FileUser.of(
             (Integer) Files.getAttribute(files, "unix:uid"),

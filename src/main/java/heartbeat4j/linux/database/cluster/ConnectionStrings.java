@@ -49,12 +49,21 @@ public final class ConnectionStrings {
 
   /** Connects as the cluster's owner, through the Unix socket. */
   public static String local(Postmaster postmaster) {
+    return local(postmaster, options(postmaster.version()) + LOCAL_OPTIONS);
+  }
+
+  /** As {@link #local}, but with the operator's settings, whose files an override would hide. */
+  public static String localWithoutOverrides(Postmaster postmaster) {
+    return local(postmaster, "-c role=none");
+  }
+
+  private static String local(Postmaster postmaster, String options) {
     return "host=%s port=%d dbname=postgres application_name=%s options=%s"
         .formatted(
             quote(postmaster.socketDirectory()),
             postmaster.port(),
             quote("heartbeat (monitor)"),
-            quote(options(postmaster.version()) + LOCAL_OPTIONS));
+            quote(options));
   }
 
   /** The value of primary_conninfo. */

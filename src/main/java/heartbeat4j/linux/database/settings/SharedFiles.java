@@ -35,6 +35,12 @@ public record SharedFiles(PostgresqlCluster cluster) {
   public static final Set<String> LOCATIONS =
       Set.of("data_directory", "hba_file", "ident_file", "external_pid_file");
 
+  /**
+   * Lists the operator's files at the last {@code ha replica apply}. The server does not show where
+   * it has read an access rule or a custom setting, so only this list reveals such a removed file.
+   */
+  private static final String LOADED_FILES = "heartbeat.loaded";
+
   /** Reading more fails. */
   private static final int BYTES_MAX = 4 << 20;
 
@@ -75,6 +81,25 @@ public record SharedFiles(PostgresqlCluster cluster) {
       new AccessFile(cluster.files(), rules).findFiles().forEach(it -> paths.add(it.path()));
     }
     return paths.stream().distinct().toList();
+  }
+
+  public void recordFiles() throws IOException {
+    Path list = pathOf(LOADED_FILES);
+    String text = String.join("\n", listOperatorFiles()) + "\n";
+    cluster.update(list, cluster.read(list).orElse(""), text, PostgresqlCluster.PUBLIC_MODE);
+  }
+
+  public boolean isRecordedFileMissing() throws IOException {
+    List<String> recorded = cluster.read(pathOf(LOADED_FILES)).orElse("").lines().toList();
+    return !listOperatorFiles().containsAll(recorded);
+  }
+
+  /** As URIs, which are ASCII and fit on one line. */
+  private List<String> listOperatorFiles() throws IOException {
+    return findPaths().stream()
+        .filter(it -> Files.exists(it) && !nameOf(it).startsWith("conf.d/zz-heartbeat"))
+        .map(it -> it.toUri().toString())
+        .toList();
   }
 
   private boolean isShared(Path path) {

@@ -50,13 +50,20 @@ public final class SettingsChange {
       "$1" -C shared_memory_size -D "$links" --data_directory="$links" --config_file="$3"
       """;
 
-  /** The time of the last reload in microseconds, then files that the server has read for it. */
+  /**
+   * Files that the server has read for its last reload, then the time of that in microseconds. The
+   * first query runs with the operator's search path, so it must use no function or operator.
+   */
   private static final String LOAD_QUERY =
       """
-      SELECT (extract(epoch FROM pg_conf_load_time()) * 1e6)::bigint;
-      SELECT sourcefile FROM pg_settings WHERE sourcefile IS NOT NULL AND NOT pending_restart
-      UNION SELECT setting FROM pg_settings WHERE name ~ '^ssl_(ca|cert|crl|key)_file$'
+      BEGIN ISOLATION LEVEL READ COMMITTED;
+      SELECT DISTINCT sourcefile FROM pg_catalog.pg_settings
+        WHERE sourcefile IS NOT NULL AND NOT pending_restart;
+      SET search_path = pg_catalog;
+      SELECT setting FROM pg_settings WHERE name ~ '^ssl_(ca|cert|crl|key)_file$'
         AND setting <> '' AND current_setting('ssl') = 'on';
+      SELECT (extract(epoch FROM pg_conf_load_time()) * 1e6)::bigint;
+      COMMIT;
       """;
 
   private static final Duration TRIAL_MAX = Duration.ofSeconds(30);
@@ -182,11 +189,17 @@ public final class SettingsChange {
     if (server.isEmpty()) {
       return false;
     }
-    String connection = ConnectionStrings.local(server.get());
+    if (new SharedFiles(cluster).isRecordedFileMissing()) {
+      return true;
+    }
+    String connection = ConnectionStrings.localWithoutOverrides(server.get());
     List<List<String>> rows = PsqlSession.runOnce(cluster, connection, LOAD_QUERY, TRIAL_MAX);
-    var loadedAt = FileTime.from(Long.parseLong(rows.getFirst().getFirst()), TimeUnit.MICROSECONDS);
+    var loadedAt = FileTime.from(Long.parseLong(rows.getLast().getFirst()), TimeUnit.MICROSECONDS);
     List<Path> read =
-        rows.stream().skip(1).map(it -> cluster.dataDirectory().resolve(it.getFirst())).toList();
+        rows.stream()
+            .limit(rows.size() - 1)
+            .map(it -> cluster.dataDirectory().resolve(it.getFirst()))
+            .toList();
     for (Path path :
         Stream.concat(read.stream(), new SharedFiles(cluster).findPaths().stream()).toList()) {
       if (PathStamp.of(path).attributes().get("ctime") instanceof FileTime changedAt
@@ -209,7 +222,9 @@ public final class SettingsChange {
 
   /** Returns why the cluster's own sessions are refused afterwards, if they are. */
   public List<String> reload() throws IOException {
-    control.reload(PostgresqlCluster.require(instance));
+    PostgresqlCluster cluster = PostgresqlCluster.require(instance);
+    control.reload(cluster);
+    new SharedFiles(cluster).recordFiles();
     return findCauses(UnmetCondition.Kind.NO_SESSION);
   }
 
