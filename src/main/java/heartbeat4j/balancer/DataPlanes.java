@@ -8,6 +8,8 @@ import heartbeat4j.balancer.model.ServiceAddress;
 import heartbeat4j.balancer.model.TrafficDistribution;
 import heartbeat4j.balancer.model.VirtualService;
 import heartbeat4j.balancer.runtime.DirectorContext;
+import heartbeat4j.protocol.model.BalancerFinding;
+import heartbeat4j.protocol.model.BalancerFinding.Note;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,7 +39,7 @@ final class DataPlanes implements DataPlane {
   private Map<String, DirectorFile> files = Map.of();
   private Set<ServiceAddress> ipvsServices = Set.of();
   private final Set<String> active = new HashSet<>();
-  private List<String> notes = List.of();
+  private List<BalancerFinding> notes = List.of();
 
   /** No file uses nftables, and the next {@link #applyDistributions} removes its state. */
   private boolean nftablesObsolete;
@@ -84,16 +86,19 @@ final class DataPlanes implements DataPlane {
   }
 
   private void logDataPlaneChoices(Map<String, DirectorFile> next) {
-    List<String> fallbacks = new ArrayList<>();
+    List<BalancerFinding> fallbacks = new ArrayList<>();
     next.forEach((name, file) -> {
       DirectorFile before = files.get(name);
       if (file.dataPlane() != (before == null ? DataPlaneKind.NFTABLES : before.dataPlane())) {
         boolean ipvs = file.dataPlane() == DataPlaneKind.IPVS;
         context.log().info(name + " uses " + (ipvs ? "IPVS" : "nftables"));
       }
-      file.fallbackNote().ifPresent(reason -> fallbacks.add(name + ": " + reason));
+      file.fallbackNote()
+          .ifPresent(reason -> fallbacks.add(Note.NFTABLES_FALLBACK.of(name + ": " + reason)));
     });
-    fallbacks.stream().filter(it -> !notes.contains(it)).forEach(context.log()::info);
+    fallbacks.stream()
+        .filter(it -> !notes.contains(it))
+        .forEach(it -> context.log().info(it.text()));
     notes = fallbacks;
   }
 
@@ -174,7 +179,7 @@ final class DataPlanes implements DataPlane {
   @Override
   public Status status() {
     List<Status> all = planes.values().stream().map(DataPlane::status).toList();
-    List<String> allNotes = new ArrayList<>(notes);
+    List<BalancerFinding> allNotes = new ArrayList<>(notes);
     all.forEach(status -> allNotes.addAll(status.notes()));
     return new Status(
         all.stream().flatMap(it -> it.error().stream()).reduce((a, b) -> a + "; " + b),

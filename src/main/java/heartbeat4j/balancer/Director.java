@@ -25,6 +25,7 @@ import heartbeat4j.balancer.probe.CheckSupervisor;
 import heartbeat4j.balancer.probe.ProbeRunner;
 import heartbeat4j.balancer.runtime.DirectorContext;
 import heartbeat4j.linux.threads.Threads;
+import heartbeat4j.protocol.model.BalancerFinding;
 import heartbeat4j.protocol.model.Moment;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -70,7 +71,7 @@ public final class Director implements AutoCloseable {
       List<String> idle,
       Optional<String> error,
       List<String> problems,
-      List<String> notes) {
+      List<BalancerFinding> notes) {
     public Summary {
       idle = List.copyOf(idle);
       problems = List.copyOf(problems);
@@ -606,18 +607,22 @@ public final class Director implements AutoCloseable {
 
   public CompletableFuture<DirectorView> requestView() {
     return submit(
-        new DirectorView("", false, "", List.of(), List.of(), List.of(), List.of()),
+        new DirectorView("", false, "", List.of(), List.of(), List.of(), List.of(), List.of()),
         () -> {
           List<DirectorView.File> all =
               files.keySet().stream()
                   .map(name -> new DirectorView.File(name, isFileActive(name)))
                   .toList();
+          DataPlane.Status status = dataPlaneWorker.snapshot().status();
+          List<String> problems = problems();
+          List<String> faults = Stream.concat(status.error().stream(), problems.stream()).toList();
           return new DirectorView(
               String.join(", ", files.keySet()),
               all.stream().anyMatch(DirectorView.File::owner),
-              dataPlaneWorker.snapshot().status().error().orElse(""),
-              problems(),
-              dataPlaneWorker.snapshot().status().notes(),
+              status.error().orElse(""),
+              problems,
+              BalancerFinding.textsOf(status.notes()),
+              BalancerFinding.listOf(faults, status.notes()),
               all,
               serviceViews());
         });

@@ -1,5 +1,6 @@
 package heartbeat4j.balancer;
 
+import heartbeat4j.protocol.model.BalancerFinding;
 import java.util.List;
 
 /**
@@ -10,6 +11,7 @@ import java.util.List;
  * @param trouble the data plane error; usually empty
  * @param problems other conditions that need an operator's attention
  * @param notes facts that are not problems
+ * @param findings the error, the problems and the notes, with their codes
  */
 public record DirectorView(
     String file,
@@ -17,11 +19,13 @@ public record DirectorView(
     String trouble,
     List<String> problems,
     List<String> notes,
+    List<BalancerFinding> findings,
     List<File> files,
     List<Service> services) {
   public DirectorView {
     problems = List.copyOf(problems);
     notes = List.copyOf(notes);
+    findings = List.copyOf(findings);
     files = List.copyOf(files);
     services = List.copyOf(services);
   }

@@ -8,6 +8,7 @@ import heartbeat4j.balancer.DataPlaneFixture;
 import heartbeat4j.balancer.dataplane.DataPlane;
 import heartbeat4j.balancer.model.DirectorFile;
 import heartbeat4j.balancer.model.TrafficDistribution;
+import heartbeat4j.protocol.model.BalancerFinding;
 import heartbeat4j.protocol.model.Moment;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -257,7 +258,10 @@ class IpvsDataPlaneTest {
 
     configureAndApply(MAIL);
     assertEquals(
-        List.of("another program synchronises IPVS connections on eth9 with sync ID 9"),
+        List.of(
+            new BalancerFinding(
+                "sync_foreign",
+                "another program synchronises IPVS connections on eth9 with sync ID 9")),
         plane.status().notes());
     plane.removeKernelState();
 

@@ -4,6 +4,7 @@ import heartbeat4j.balancer.model.DirectorFile;
 import heartbeat4j.balancer.model.Endpoint;
 import heartbeat4j.balancer.model.ServiceAddress;
 import heartbeat4j.balancer.model.TrafficDistribution;
+import heartbeat4j.protocol.model.BalancerFinding;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -62,7 +63,10 @@ public interface DataPlane extends AutoCloseable {
    * @param fullServers real servers at their connection limit
    */
   record Status(
-      Optional<String> error, List<String> warnings, List<String> notes, Set<Server> fullServers) {
+      Optional<String> error,
+      List<String> warnings,
+      List<BalancerFinding> notes,
+      Set<Server> fullServers) {
     public static final Status OK = new Status(Optional.empty(), List.of(), List.of(), Set.of());
 
     public Status {

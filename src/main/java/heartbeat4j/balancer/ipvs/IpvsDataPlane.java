@@ -8,6 +8,7 @@ import heartbeat4j.balancer.model.ServiceAddress;
 import heartbeat4j.balancer.model.TrafficDistribution;
 import heartbeat4j.balancer.model.VirtualService;
 import heartbeat4j.balancer.runtime.DirectorContext;
+import heartbeat4j.protocol.model.BalancerFinding;
 import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.Notice;
 import java.io.IOException;
@@ -287,7 +288,7 @@ public final class IpvsDataPlane implements DataPlane {
 
   private void logNewSetupMessages() {
     List<String> messages = new ArrayList<>(setup.warnings());
-    messages.addAll(setup.notes());
+    messages.addAll(BalancerFinding.textsOf(setup.notes()));
     messages.stream()
         .filter(line -> !logged.contains(line))
         .forEach(line -> context.log().log(levelOf(line), line));

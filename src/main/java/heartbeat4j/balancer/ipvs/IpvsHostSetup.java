@@ -5,6 +5,8 @@ import heartbeat4j.balancer.model.ForwardingMethod;
 import heartbeat4j.balancer.model.ServiceAddress;
 import heartbeat4j.balancer.model.ServiceKind;
 import heartbeat4j.balancer.model.VirtualService;
+import heartbeat4j.protocol.model.BalancerFinding;
+import heartbeat4j.protocol.model.BalancerFinding.Note;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -44,7 +46,7 @@ public final class IpvsHostSetup {
   private boolean used;
   private boolean ftpHelperNeeded;
   private List<String> warnings = List.of();
-  private List<String> notes = List.of();
+  private List<BalancerFinding> notes = List.of();
 
   /** The index of the synchronisation interface at the last successful update; 0 if unknown. */
   private int syncIndex;
@@ -141,11 +143,14 @@ public final class IpvsHostSetup {
     }
     channels.retain(ownChannel.map(Set::of).orElse(Set.of()));
     if (foreign.isPresent() && used) {
-      notes = List.of("another program synchronises IPVS connections on " + foreign.get());
+      notes =
+          List.of(
+              Note.SYNC_FOREIGN.of(
+                  "another program synchronises IPVS connections on " + foreign.get()));
     } else if (ownChannel.isPresent()) {
-      notes = List.of("IPVS connections are synchronised on " + ownChannel.get());
+      notes = List.of(Note.SYNC_ON.of("IPVS connections are synchronised on " + ownChannel.get()));
     } else if (used) {
-      notes = List.of("IPVS connections are not synchronised");
+      notes = List.of(Note.SYNC_OFF.of("IPVS connections are not synchronised"));
     }
   }
 
@@ -158,7 +163,7 @@ public final class IpvsHostSetup {
     return warnings;
   }
 
-  List<String> notes() {
+  List<BalancerFinding> notes() {
     return notes;
   }
 }

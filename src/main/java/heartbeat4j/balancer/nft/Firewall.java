@@ -7,6 +7,8 @@ import heartbeat4j.balancer.nft.FirewallRules.Chain;
 import heartbeat4j.balancer.nft.FirewallRules.Rule;
 import heartbeat4j.balancer.nft.FirewallRules.Table;
 import heartbeat4j.balancer.nft.FirewallRules.Verdict;
+import heartbeat4j.protocol.model.BalancerFinding;
+import heartbeat4j.protocol.model.BalancerFinding.Note;
 import heartbeat4j.protocol.model.ControlCharacters;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -38,7 +40,7 @@ public final class Firewall {
    * @param blocks chains that drop all balanced connections
    * @param notes chains that may drop some, or that have no effect on them
    */
-  public record Report(List<String> blocks, List<String> notes) {
+  public record Report(List<String> blocks, List<BalancerFinding> notes) {
     public Report {
       blocks = List.copyOf(blocks);
       notes = List.copyOf(notes);
@@ -65,7 +67,7 @@ public final class Firewall {
 
   static Report inspect(DirectorFile file, List<Table> tables) {
     List<String> blocks = new ArrayList<>();
-    List<String> notes = new ArrayList<>();
+    List<BalancerFinding> notes = new ArrayList<>();
     for (Table table : tables) {
       List<VirtualService> services =
           file.services().stream()
@@ -100,7 +102,7 @@ public final class Firewall {
   }
 
   private static void inspectChain(
-      Table table, String name, List<String> blocks, List<String> notes) {
+      Table table, String name, List<String> blocks, List<BalancerFinding> notes) {
     Chain chain = table.chains().get(name);
     Outcomes outcomes = new Outcomes();
     collectChainOutcomes(table, name, true, chain.hook.equals("forward"), outcomes);
@@ -114,10 +116,11 @@ public final class Firewall {
     String subject = ControlCharacters.toSpaces("firewall chain " + table.name() + " " + name);
     if (chain.hook.equals("input")) {
       notes.add(
-          subject
-              + " does not filter load-balanced clients: they bypass the input hook."
-              + " Filter them in a prerouting chain with priority raw, or set"
-              + " dataplane = ipvs");
+          Note.FIREWALL_BYPASSED.of(
+              subject
+                  + " does not filter load-balanced clients: they bypass the input hook."
+                  + " Filter them in a prerouting chain with priority raw, or set"
+                  + " dataplane = ipvs"));
       return;
     }
     String remedy =
@@ -125,7 +128,9 @@ public final class Firewall {
             ? "traffic to and from the masq servers"
             : "untracked packets to the virtual IPs of gate services";
     if (outcomes.mayAccept) {
-      notes.add(subject + " may drop load-balanced traffic; it must accept " + remedy);
+      notes.add(
+          Note.FIREWALL_MAY_DROP.of(
+              subject + " may drop load-balanced traffic; it must accept " + remedy));
     } else {
       blocks.add(subject + " drops all load-balanced traffic; make it accept " + remedy);
     }

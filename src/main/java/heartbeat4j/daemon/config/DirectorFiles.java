@@ -212,7 +212,7 @@ public final class DirectorFiles {
     Firewall.Report report = Firewall.inspect(file);
     return Stream.concat(
             report.blocks().stream().map(it -> new Problem(name, 0, Severity.WARNING, it)),
-            report.notes().stream().map(it -> new Problem(name, 0, Severity.NOTE, it)))
+            report.notes().stream().map(it -> new Problem(name, 0, Severity.NOTE, it.text())))
         .toList();
   }
 

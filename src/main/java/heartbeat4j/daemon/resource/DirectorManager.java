@@ -23,6 +23,7 @@ import heartbeat4j.linux.ByteText;
 import heartbeat4j.linux.address.ScriptLocator;
 import heartbeat4j.linux.process.OperatorCommands;
 import heartbeat4j.linux.threads.Threads;
+import heartbeat4j.protocol.model.BalancerFinding;
 import heartbeat4j.protocol.model.CommandResult;
 import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.Notice;
@@ -532,7 +533,11 @@ public final class DirectorManager implements AutoCloseable {
                 "the name of the real server %s does not resolve, so it gets no connections"
                     .formatted(it)));
     return new StatusDocument.Balancer(
-        summary.services(), summary.idle(), problems, summary.notes());
+        summary.services(),
+        summary.idle(),
+        problems,
+        BalancerFinding.textsOf(summary.notes()),
+        BalancerFinding.listOf(problems, summary.notes()));
   }
 
   public void replyWithStatus(Consumer<ControlAnswer> reply) {

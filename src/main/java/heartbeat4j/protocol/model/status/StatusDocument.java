@@ -1,5 +1,6 @@
 package heartbeat4j.protocol.model.status;
 
+import heartbeat4j.protocol.model.BalancerFinding;
 import heartbeat4j.protocol.model.Generation;
 import heartbeat4j.protocol.model.Holdings;
 import heartbeat4j.protocol.model.NodeName;
@@ -394,10 +395,16 @@ public record StatusDocument(
    * @param withoutServer the virtual services without an available real server
    * @param problems other problems that need attention
    * @param notes facts that are not problems
+   * @param findings the problems and notes with their codes; absent before 5.0.0
    */
   public record Balancer(
-      int services, List<String> withoutServer, List<String> problems, List<String> notes) {
+      int services,
+      List<String> withoutServer,
+      List<String> problems,
+      List<String> notes,
+      List<BalancerFinding> findings) {
     public Balancer {
+      findings = List.copyOf(findings);
       problems = List.copyOf(problems);
       notes = List.copyOf(notes);
       withoutServer = List.copyOf(withoutServer);
