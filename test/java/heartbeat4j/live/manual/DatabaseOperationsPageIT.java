@@ -167,7 +167,7 @@ class DatabaseOperationsPageIT {
   @Test
   @Order(5)
   void logMovesToItsOwnVolumeOnOneNodeAtATime() {
-    String script = page.section("Put the log on its own volume").blocks("sh bob");
+    String script = page.section("Put the WAL on its own volume").blocks("sh bob");
 
     for (LabHost host : List.of(hosts.bob, hosts.alice)) {
       sh(host, "install -d -o postgres -g postgres " + LOG_VOLUME);
