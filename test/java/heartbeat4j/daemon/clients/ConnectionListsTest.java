@@ -24,7 +24,7 @@ class ConnectionListsTest {
   private static final InetAddress V4 = InetAddress.ofLiteral("198.51.100.100");
   private static final InetAddress V6 = InetAddress.ofLiteral("2001:db8::100");
 
-  private final OwnLists owner = new OwnLists();
+  private final OwnLists owner = new OwnLists(_ -> true);
   private ListCopies standby = new ListCopies();
 
   @Test
@@ -38,6 +38,17 @@ class ConnectionListsTest {
     assertCopy(V4, connections(V4, 0, 1000));
     assertCopy(V6, connections(V6, 0, 1000));
     assertCopy(InetAddress.ofLiteral("198.51.100.5"), List.of());
+  }
+
+  @Test
+  void anEmptyListIsAnnouncedOnlyIfItReplacesACopy() {
+    OwnLists lists = new OwnLists(V6::equals);
+
+    lists.beginUpdate(Set.of(V4, V6));
+    lists.finishUpdate(Set.of());
+
+    assertEquals(V6, lists.takeMessage().orElseThrow().address());
+    assertEquals(Optional.empty(), lists.takeMessage());
   }
 
   @Test

@@ -21,7 +21,7 @@ class ListMessageFuzzTest {
   @Test
   void damagedMessageIsRejectedOrHarmless() {
     ListCopies copies = new ListCopies();
-    OwnLists lists = new OwnLists();
+    OwnLists lists = new OwnLists(_ -> true);
     int accepted = 0;
     for (int i = 0; i < TRIES; i++) {
       byte[] bytes = damage(Base64.getDecoder().decode(validMessage().encode()));

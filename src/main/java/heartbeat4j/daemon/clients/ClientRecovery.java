@@ -49,7 +49,7 @@ public final class ClientRecovery implements AutoCloseable {
   private final DaemonContext context;
   private final Consumer<HistoryEvent> history;
   private final ListCopies copies = new ListCopies();
-  private final ListPublisher publisher = new ListPublisher(this::sendAndWait);
+  private final ListPublisher publisher = new ListPublisher(this::sendAndWait, copies);
   private final ClientPrompter prompter;
 
   /** The addresses of each group that runs here. */

@@ -38,7 +38,7 @@ final class ListPublisher implements AutoCloseable {
   private final Set<InetAddress> addresses = ConcurrentHashMap.newKeySet();
   private final Set<InetAddress> releasing = ConcurrentHashMap.newKeySet();
   private final BlockingQueue<Runnable> tasks = new ArrayBlockingQueue<>(TASKS_MAX);
-  private final OwnLists lists = new OwnLists();
+  private final OwnLists lists;
   private final Thread thread =
       Threads.unstarted("connection lists", Threads.restarting(this::run));
   private long nextReadNanos = System.nanoTime();
@@ -49,8 +49,9 @@ final class ListPublisher implements AutoCloseable {
    *
    * @param sender returns when the message has been sent, so that messages never pile up
    */
-  ListPublisher(Consumer<ListMessage> sender) {
+  ListPublisher(Consumer<ListMessage> sender, ListCopies copies) {
     this.sender = sender;
+    this.lists = new OwnLists(address -> !copies.pagesOf(address).isEmpty());
   }
 
   void start() {

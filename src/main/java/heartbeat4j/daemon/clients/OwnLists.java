@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * The lists of this node's addresses, and the messages about them that are due. An update calls
@@ -26,14 +27,28 @@ final class OwnLists {
   /** Bounded by the number of pages. */
   private final SequencedSet<Due> due = new LinkedHashSet<>();
 
+  private final Predicate<InetAddress> hasCopy;
   private int room;
   private int unlisted;
+
+  /**
+   * Creates the lists.
+   *
+   * @param hasCopy whether the previous owner has listed connections. Otherwise an empty list is
+   *     not announced, because hundreds of idle addresses would flood the peers as they start.
+   */
+  OwnLists(Predicate<InetAddress> hasCopy) {
+    this.hasCopy = hasCopy;
+  }
 
   /** Forgets the lists of all other addresses, of which the peers keep their copies. */
   void beginUpdate(Set<InetAddress> addresses) {
     lists.keySet().retainAll(addresses);
     emptyUpdates.keySet().retainAll(addresses);
-    addresses.forEach(address -> lists.computeIfAbsent(address, ConnectionList::new));
+    for (InetAddress address : addresses) {
+      lists.computeIfAbsent(address, ConnectionList::new);
+      emptyUpdates.computeIfAbsent(address, it -> hasCopy.test(it) ? 0 : EMPTY_SUMMARIES);
+    }
     room = Pages.CONNECTIONS_MAX - lists.values().stream().mapToInt(ConnectionList::size).sum();
     unlisted = 0;
   }
@@ -60,7 +75,7 @@ final class OwnLists {
   void finishUpdate(Set<InetAddress> onlyGrowing) {
     lists.forEach((address, list) -> {
       queuePages(address, 0, list.finishUpdate(!onlyGrowing.contains(address)));
-      emptyUpdates.put(address, list.size() > 0 ? 0 : emptyUpdates.getOrDefault(address, 0) + 1);
+      emptyUpdates.put(address, list.size() > 0 ? 0 : emptyUpdates.get(address) + 1);
       if (emptyUpdates.get(address) <= EMPTY_SUMMARIES) {
         for (int i = 0; i == 0 || i < list.pageCount(); i += ConnectionList.SUMMARY_PAGES) {
           due.add(new Due(address, ListMessage.Kind.SUMMARY, i));
