@@ -4,6 +4,7 @@ import heartbeat4j.daemon.control.status.GroupAges;
 import heartbeat4j.daemon.history.HistoryReport;
 import heartbeat4j.daemon.runtime.DaemonContext;
 import heartbeat4j.linux.threads.Threads;
+import heartbeat4j.protocol.model.Durations;
 import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.status.GroupPlacement;
 import java.time.Duration;
@@ -15,6 +16,9 @@ import java.util.Map;
 final class GroupStartLookup {
   /** Keeps the search out of a takeover, and lets one search cover many groups. */
   private static final Duration DELAY = Duration.ofMillis(300);
+
+  /** The replies reach every node, so a large cluster must first finish its elections. */
+  private static final Duration DELAY_PER_GROUP = Duration.ofMillis(40);
 
   private final DaemonContext context;
   private final DaemonComponents components;
@@ -33,7 +37,9 @@ final class GroupStartLookup {
   void scheduleIfNeeded() {
     if (!searching && ages.hasUndated()) {
       searching = true;
-      context.eventLoop().schedule(DELAY, _ -> startSearch());
+      int groups = context.configuration().groups().size();
+      Duration delay = Durations.longer(DELAY, Durations.multiply(DELAY_PER_GROUP, groups));
+      context.eventLoop().schedule(delay, _ -> startSearch());
     }
   }
 
