@@ -60,29 +60,29 @@ class SimulationTest {
 
   /** Each file in {@code test/seeds} says what its runs are for. */
   @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "database",
-        "heartbeat3-peer",
-        "heartbeat3-protocol",
-        "held-disks",
-        "long-delays",
-        "many-groups",
-        "offline-apply",
-        "past-failures",
-        "planned-moves",
-        "quorum-off",
-        "reloads",
-        "unmonitored-crashes"
-      })
+  @ValueSource(strings = {"database", "heartbeat3-peer", "past-failures", "reloads"})
   @DisabledIfSystemProperty(named = "sim.seed", matches = ".+")
   void fixedSeedsPass(String file) {
     assertEquals(List.of(), new Campaign().run(FixedRuns.read(file)));
   }
 
-  /** The seeds of all kinds cover these subjects too, in fewer runs. */
+  /** The seeds of all kinds and the scenarios cover most of these subjects too, in less time. */
   @ParameterizedTest
-  @ValueSource(strings = {"more-than-two-nodes", "pairs", "ping-nodes"})
+  @ValueSource(
+      strings = {
+        "heartbeat3-protocol",
+        "held-disks",
+        "long-delays",
+        "many-groups",
+        "more-than-two-nodes",
+        "offline-apply",
+        "pairs",
+        "ping-nodes",
+        "planned-moves",
+        "quorum-off",
+        "slow-past-failures",
+        "unmonitored-crashes"
+      })
   @Tag("long")
   @DisabledIfSystemProperty(named = "sim.seed", matches = ".+")
   void furtherFixedSeedsPass(String file) {

@@ -11,10 +11,12 @@ import heartbeat4j.live.lab.Pair;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A group with an IPv4 and an IPv6 address, one of which another host has. */
 @LabTest
+@Tag("long")
 class DualStackIT {
   private static final String MISSING = "missing";
   private static final String V4 = Cluster.FLOATING;

@@ -12,6 +12,7 @@ import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A stalled or killed owner loses its virtual IP before the peer acquires it. */
@@ -34,6 +35,7 @@ class LeaseIT {
   }
 
   @Test
+  @Tag("long")
   void aShortStallKeepsTheAddressAndOneLongerThanDeadtimeLosesIt() {
     theAddressHasALifetimeAndStatusShowsIt();
     aRemovedAddressIsRestored();
@@ -45,6 +47,7 @@ class LeaseIT {
   }
 
   @Test
+  @Tag("long")
   void anOwnerThatStallsForTenDeadtimesNeverSharesItsAddress() {
     anAddressThatIsAddedOnTheStandbyIsReported();
     try (ArpWatch watch = ArpWatch.start(cluster.lab, Cluster.FLOATING)) {

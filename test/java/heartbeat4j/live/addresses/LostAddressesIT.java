@@ -9,12 +9,14 @@ import heartbeat4j.live.lab.LabTest;
 import heartbeat4j.live.lab.Pair;
 import heartbeat4j.live.lab.SvcLog;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Hosts lose their own addresses and get them back after the virtual IP. */
 @LabTest
+@Tag("long")
 class LostAddressesIT {
   private static final String UNICAST = "ucast eth0 198.51.100.5\nucast eth0 198.51.100.6";
 

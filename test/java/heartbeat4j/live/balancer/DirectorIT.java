@@ -317,6 +317,7 @@ class DirectorIT {
   }
 
   @Test
+  @Tag("long")
   void connectionsSurvivePlannedMovesAndAPowerCut() throws Exception {
     try (Lab lab = build()) {
       routeThroughBalancers(lab.host("web1"));
@@ -402,6 +403,7 @@ class DirectorIT {
 
   /** Direct routing ({@code gate}), which most ldirectord configurations use. */
   @Test
+  @Tag("long")
   void serversAnswerClientsThemselves() {
     try (Lab lab = build()) {
       configureDirectRouting(lab.host("web1"));

@@ -16,10 +16,12 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The process that runs the health checks is killed, stopped and flooded. */
 @LabTest
+@Tag("long")
 class HealthCheckProcessIT {
   private static final String SERVER_DOWN = " tcp is down: ";
   private static final String READABLE = "rw-r--r--";

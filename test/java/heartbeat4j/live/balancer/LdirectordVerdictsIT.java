@@ -14,10 +14,12 @@ import java.util.List;
 import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Debian's ldirectord and the daemon check the same servers, and come to the same verdicts. */
 @LabTest
+@Tag("long")
 class LdirectordVerdictsIT {
   /** The verdict, what follows the server's address in its line, and further directives. */
   private static final List<String> CASES =

@@ -201,6 +201,7 @@ class NftablesIT {
   }
 
   @Test
+  @Tag("long")
   void directRoutingServesFromDirectorsAndSurvivesRestartAndTakeover() throws Exception {
     startWithDirectRouting();
     awaitServers(lab.client(), VIRTUAL, PORT, "11aabb");

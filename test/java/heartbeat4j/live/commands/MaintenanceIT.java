@@ -17,6 +17,7 @@ import heartbeat4j.live.lab.SvcLog;
 import heartbeat4j.protocol.model.ScriptText;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -55,6 +56,7 @@ class MaintenanceIT {
   }
 
   @Test
+  @Tag("long")
   void manualMovesAreAdoptedAndAwaited(@TempDir Path directory) {
     try (Cluster cluster = Cluster.running("off")) {
       aServiceThatWasMovedByHandIsAdoptedWhenMaintenanceEnds(cluster);

@@ -16,10 +16,12 @@ import heartbeat4j.tools.report.ReportFiles;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs {@code ha report} through a real sshd, in a working cluster and in a broken one. */
 @LabTest
+@Tag("long")
 class ReportIT {
   /** Every planted secret contains this. */
   private static final String SECRET = "Zq7x";

@@ -138,6 +138,7 @@ public class SystemdIT {
   }
 
   @Test
+  @Tag("long")
   void systemdNeverGivesUpOnANodeThatHoldsGroups() {
     try (Cluster cluster = Cluster.withSystemd("off", LONG_TIMES)) {
       install(cluster.primary, "WatchdogSec=5");

@@ -13,6 +13,7 @@ import heartbeat4j.live.lab.LabHost;
 import heartbeat4j.live.lab.LabTest;
 import heartbeat4j.live.lab.Pair;
 import heartbeat4j.live.lab.Sandbox;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Health checks in ha.cf decide where groups run, and notify commands report each change. */
@@ -101,6 +102,7 @@ class NodeHealthCheckIT {
   }
 
   @Test
+  @Tag("long")
   void implicitAndConfiguredInterfaceChecksFollowTheLinks() {
     try (Cluster cluster =
         Cluster.build(Pair.BOTH_HEARTBEAT4J, "on", 2, "track_interface eth1")
@@ -111,6 +113,7 @@ class NodeHealthCheckIT {
   }
 
   @Test
+  @Tag("long")
   void aPulledCableMovesTheAddressToAHeartbeat3Peer() {
     try (Cluster cluster = Cluster.build(Pair.HEARTBEAT4J_PRIMARY, "on", 2).startAndAwaitGroups()) {
       aPulledCableMovesTheAddressToThePeer(cluster);

@@ -23,8 +23,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** A short series of random faults per configuration; test/bench/blackbox.sh runs long ones. */
 @LabTest
@@ -59,9 +57,18 @@ class BlackBoxIT {
             .toList());
   }
 
-  @ParameterizedTest
-  @CsvSource({"FENCED_THREE, " + FENCED_SEED, "WATCHDOG_THREE, " + WATCHDOG_SEED})
-  void twoHostsNeverWriteToTheDiskAtOnce(Setup setup, long seed) {
+  @Test
+  void twoFencedHostsNeverWriteToTheDiskAtOnce() {
+    playSeries(Setup.FENCED_THREE, FENCED_SEED);
+  }
+
+  @Test
+  @Tag("long")
+  void twoHostsWithWatchdogsNeverWriteToTheDiskAtOnce() {
+    playSeries(Setup.WATCHDOG_THREE, WATCHDOG_SEED);
+  }
+
+  private static void playSeries(Setup setup, long seed) {
     System.out.printf("replay: test/bench/blackbox.sh %d %d %s%n", FAULTS, seed, setup);
     try (BlackBox box = new BlackBox(setup, journal(setup))) {
       box.cluster.start();

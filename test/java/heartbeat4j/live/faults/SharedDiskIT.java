@@ -11,6 +11,7 @@ import heartbeat4j.live.lab.PowerSwitch;
 import heartbeat4j.live.lab.SvcLog;
 import java.util.List;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -50,6 +51,7 @@ class SharedDiskIT {
 
   @ParameterizedTest(name = "reload before the owner dies: {0}")
   @ValueSource(booleans = {true, false})
+  @Tag("long")
   void aRenamedGroupWaitsForFencing(boolean reloadFirst) {
     String line = "alice 198.51.100.100/24/eth0 Writer::disk\n";
     try (DiskCluster cluster = new DiskCluster(3, FENCED, line)) {
@@ -83,6 +85,7 @@ class SharedDiskIT {
    * is repeatedly followed by a burst of lost replies.
    */
   @Test
+  @Tag("long")
   void losingThreeOfTenPacketsStopsNothing() {
     String directives = "witness carol\nkeepalive 500ms\nwarntime 3\ndeadtime 5";
     try (DiskCluster cluster = new DiskCluster(3, directives, "alice Writer::disk Svc::db\n")) {

@@ -13,10 +13,12 @@ import heartbeat4j.live.lab.Pairs;
 import heartbeat4j.live.lab.SvcLog;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 
 /** Heartbeat's own ipfail program as an API client of either daemon. */
 @LabTest
+@Tag("long")
 class IpfailProgramIT {
   private static final Path PROGRAM = Path.of("/usr/libexec/heartbeat/ipfail");
   private static final String ROUTER = "198.51.100.254";

@@ -100,6 +100,7 @@ class ObserveIT {
    * Observers on a node and on a third host follow handovers, a crash, a failback and a shutdown.
    */
   @Test
+  @Tag("long")
   void predictsAClustersActionsWithoutDisturbingIt() {
     try (Lab lab = lab(BROADCAST, "primary", "secondary", "third")) {
       followABroadcastPair(lab);
@@ -217,6 +218,7 @@ class ObserveIT {
   }
 
   @Test
+  @Tag("long")
   void observerWithoutCapNetRawNamesTheCapability() {
     try (Lab lab = lab(BROADCAST, "primary", "secondary")) {
       Shell.Output output =

@@ -8,10 +8,12 @@ import heartbeat4j.live.lab.LabTest;
 import heartbeat4j.live.lab.Pair;
 import heartbeat4j.live.lab.WireTap;
 import heartbeat4j.protocol.model.message.Body;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Each node advertises its deadtime, and its peer uses that value to declare it dead. */
 @LabTest
+@Tag("long")
 class DeadtimeIT {
   @Test
   void eachNodeTimesOutAfterItsAdvertisedDeadtime() {

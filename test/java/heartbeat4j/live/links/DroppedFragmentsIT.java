@@ -9,10 +9,12 @@ import heartbeat4j.live.lab.LabTest;
 import heartbeat4j.live.lab.Pair;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Large heartbeats cross a network that drops every datagram over 1,200 bytes. */
 @LabTest
+@Tag("long")
 class DroppedFragmentsIT {
   private static final String RULES =
       "add table inet small;"

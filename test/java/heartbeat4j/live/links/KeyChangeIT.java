@@ -10,10 +10,12 @@ import heartbeat4j.live.lab.LabTest;
 import heartbeat4j.live.lab.Pair;
 import heartbeat4j.live.lab.Pairs;
 import java.time.Instant;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 
 /** SIGHUP with changed authkeys on either node of a pair of Heartbeat 3.0.6 and us. */
 @LabTest
+@Tag("long")
 class KeyChangeIT {
   private static final String OLD = "1 sha1 not-a-secret\n";
   private static final String MD5 = "2 md5 not-a-secret\n";

@@ -5,12 +5,14 @@ import heartbeat4j.live.lab.Lab;
 import heartbeat4j.live.lab.LabHost;
 import heartbeat4j.live.lab.LabTest;
 import heartbeat4j.live.lab.Pair;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A network interface that appears after the daemon has started, is renamed, or joins a bridge. */
 @LabTest
+@Tag("long")
 class LateInterfaceIT {
   private static final String SECONDS = "10";
 

@@ -13,10 +13,12 @@ import heartbeat4j.live.lab.Pair;
 import heartbeat4j.live.lab.Pairs;
 import heartbeat4j.live.lab.WireTap;
 import heartbeat4j.protocol.model.message.Body;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 
 /** The channel between Heartbeat 3.0.6 and us where packets are lost at random. */
 @LabTest
+@Tag("long")
 class LossIT {
   /** Above it a C node pauses its client programs; it never came near it. */
   private static final long UNACKNOWLEDGED_MAX = 250;

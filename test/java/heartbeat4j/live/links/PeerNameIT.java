@@ -6,10 +6,12 @@ import heartbeat4j.live.lab.LabHost;
 import heartbeat4j.live.lab.LabTest;
 import heartbeat4j.live.lab.Pair;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The name in a ucast line is unknown at startup, then wrong, then right, then unknown again. */
 @LabTest
+@Tag("long")
 class PeerNameIT {
   @Test
   void heartbeatsGoToTheLastAddressThatTheNameHad() {

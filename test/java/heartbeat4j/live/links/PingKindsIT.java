@@ -9,10 +9,12 @@ import heartbeat4j.live.lab.LabTest;
 import heartbeat4j.live.lab.Pair;
 import heartbeat4j.live.lab.Pairs;
 import heartbeat4j.live.lab.SvcLog;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 
 /** What is counted as reachable may be a group of hosts or have an IPv6 address. */
 @LabTest
+@Tag("long")
 class PingKindsIT {
   private static final String[] GROUP = {"198.51.100.253", "198.51.100.254"};
   private static final String IPV6 = "2001:db8::fe";

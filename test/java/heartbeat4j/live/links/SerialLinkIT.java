@@ -13,11 +13,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Heartbeats over a pair of pseudo-terminals. */
 @LabTest
 @Order(2)
+@Tag("long")
 class SerialLinkIT {
   @Test
   void aMixedPairMovesGroupsOverASerialLineAlone() throws IOException {

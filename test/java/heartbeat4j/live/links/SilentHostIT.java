@@ -3,10 +3,12 @@ package heartbeat4j.live.links;
 import heartbeat4j.live.lab.Cluster;
 import heartbeat4j.live.lab.LabHost;
 import heartbeat4j.live.lab.LabTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A host that is up but whose heartbeats do not arrive is reported with the likely cause. */
 @LabTest
+@Tag("long")
 public class SilentHostIT {
   private static final String RULES =
       "add table inet closed;"

@@ -17,6 +17,7 @@ import heartbeat4j.protocol.wire.Compression;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * and us: a cold start, long messages both ways and a hand-over.
  */
 @LabTest
+@Tag("long")
 class VariantsIT {
   /** What Heartbeat 3.0.6 makes of these names. */
   private static final Map<String, String> UUIDS =

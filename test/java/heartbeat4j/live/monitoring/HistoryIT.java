@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -110,6 +111,7 @@ class HistoryIT {
 
   /** Opening a FIFO blocks as a hung disk does. */
   @Test
+  @Tag("long")
   void aHungDiskDelaysNeitherMovesNorRestartNorShutdown(@TempDir Path directory) {
     try (Cluster cluster = Cluster.build(Pair.BOTH_HEARTBEAT4J, "off", 1)) {
       LabHost primary = cluster.primary;
@@ -133,6 +135,7 @@ class HistoryIT {
   }
 
   @Test
+  @Tag("long")
   void aNearlyFullDiskIsLeftToTheStateFilesAndWrittenOnceItHasRoom() {
     try (Sandbox sandbox = new Sandbox()) {
       Path disk = sandbox.mount("lib", "size=5m");
@@ -167,6 +170,7 @@ class HistoryIT {
   }
 
   @Test
+  @Tag("long")
   void aHeartbeat3PeerIsNamedAsMissingAndItsFailureIsATimeline() {
     LabCondition.need(Pair.HEARTBEAT4J_PRIMARY);
     try (Cluster cluster = Cluster.running(Pair.HEARTBEAT4J_PRIMARY, "off")) {

@@ -13,11 +13,13 @@ import heartbeat4j.live.lab.Pair;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The status page of a real daemon in Chromium; writes screenshots to target. */
 @LabTest
 @Order(2)
+@Tag("long")
 class StatusPageIT {
   private static final String WARNING = "WARNING";
   private static final String URL = "http://127.0.0.1:9694/";

@@ -11,10 +11,12 @@ import heartbeat4j.live.lab.Shell;
 import heartbeat4j.protocol.model.status.StatusProblem;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A standby reports what it lacks for a takeover while the owner is still healthy. */
 @LabTest
+@Tag("long")
 class TakeoverCheckIT {
   private static final int NEEDS_ATTENTION = 6;
   private static final String WITHOUT_NET_ADMIN = "--bounding-set=-net_admin";

@@ -239,6 +239,7 @@ class ReleaseIT {
   }
 
   @Test
+  @Tag("long")
   void theStoredProtectionOfAPeerSurvivesUpgradeAndDowngrade() {
     try (DiskCluster cluster = new DiskCluster(2, LONG_TIMEOUTS, "bob Writer::disk\n")) {
       LabHost host = cluster.lab.host("alice");
@@ -387,6 +388,7 @@ class ReleaseIT {
 
   /** After a reboot and without a peer, the overrides can only come from /var/lib/heartbeat. */
   @Test
+  @Tag("long")
   void theLoadBalancersStoredOverridesSurviveTheUpgrade() {
     try (Cluster cluster = Cluster.build(Pair.BOTH_HEARTBEAT4J, "off", 1, "initdead 6")) {
       LabHost host = cluster.primary;

@@ -231,6 +231,7 @@ class ReloadTest {
 
   /** Each seed is a few changes of the file, read in any order, and restarts in between. */
   @Test
+  @Tag("long")
   void randomReloadsOfTwoNodesConvergeAndRunNothingTwice() {
     for (long seed = 1; seed <= 40; seed++) {
       runRandomReloads(seed, PAIR);
@@ -238,6 +239,7 @@ class ReloadTest {
   }
 
   @Test
+  @Tag("long")
   void randomReloadsOfThreeNodesConvergeAndRunNothingTwice() {
     for (long seed = 1001; seed <= 1010; seed++) {
       runRandomReloads(seed, List.of("alice", "bob", "carol"));
