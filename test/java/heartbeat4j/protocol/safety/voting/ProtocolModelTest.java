@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * detect it.
  */
 @Tag("slow")
+@Tag("long")
 class ProtocolModelTest {
   private static final Path MODELS = Path.of("test/model");
   private static final Pattern STATES = Pattern.compile("(\\d+) states, stored");
