@@ -151,13 +151,13 @@ final class ControlDispatcher implements ControlHandler {
   @Override
   public Optional<List<String>> runCommandInProcess(
       CommandInvocation call, SocketChannel client, DaemonEndpoint endpoint) throws IOException {
-    // Otherwise the command waits for the JIT compiler on a busy host, and its caller reports a
-    // hung daemon. Other users must not be able to take CPU time from the host's services.
-    if (SocketUser.isPrivileged(client)) {
-      context.prioritizeCurrentThread();
-    }
     CommandCaller caller =
         new CommandCaller(ClientApiAdapter.readCredentials(client), endpoint, effects.clientApi());
+    // Otherwise the command waits for the JIT compiler on a busy host, and its caller reports a
+    // hung daemon. Other users must not be able to take CPU time from the host's services.
+    if (caller.caller().uid() == 0) {
+      context.prioritizeCurrentThread();
+    }
     return context.options().commands().run(call, caller);
   }
 
