@@ -1,6 +1,6 @@
 #!/bin/bash
 # Builds the previous release from the history into target/releases/COMMIT, for the upgrade tests.
-# With --deb, it builds the Debian package that DatabaseIT upgrades instead: target/releases/COMMIT.deb.
+# With --deb, it builds the Debian package of that release instead: target/releases/COMMIT.deb.
 # Without the commit, those tests are skipped.
 set -eu -o pipefail
 cd "$(dirname "$0")/../.."

@@ -1,5 +1,6 @@
 package heartbeat4j.live.replication;
 
+import com.google.gson.JsonParser;
 import heartbeat4j.live.daemon.SystemdIT;
 import heartbeat4j.live.lab.Await;
 import heartbeat4j.live.lab.Lab;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * A cluster of alice, bob and carol with systemd, ssh and this machine's PostgreSQL programs. Each
@@ -46,7 +48,6 @@ public final class DatabaseLab implements AutoCloseable {
       mount --bind "$0/postgresql" /var/lib/postgresql
       mount -t tmpfs tmpfs /dev/shm
       mount -t tmpfs -o mode=755 tmpfs /usr/local/sbin
-      ln -s "$2" /usr/local/sbin/ha
       install -d -o postgres -g postgres /var/lib/postgresql /run/postgresql /var/log/postgresql
       printf '%s' "$1" >/etc/systemd/system/postgresql@.service
       """;
@@ -82,14 +83,21 @@ public final class DatabaseLab implements AutoCloseable {
   public final LabHost bob;
   public final LabHost carol;
   private final Carol role;
+  private final Consumer<LabHost> installHeartbeat;
   private Consumer<LabHost> dataNodeBoot = _ -> {};
 
   private DatabaseLab(Carol role) {
+    this(role, names -> Lab.withSystemd(Pair.BOTH_HEARTBEAT4J, names), DatabaseLab::installBuild);
+  }
+
+  private DatabaseLab(
+      Carol role, Function<String[], Lab> createHosts, Consumer<LabHost> installHeartbeat) {
     LabSsh.need();
     LabCondition.need(
         isInstalled(VERSION), "PostgreSQL is missing; apt-get install postgresql-" + VERSION);
     this.role = role;
-    lab = Lab.withSystemd(Pair.BOTH_HEARTBEAT4J, "alice", "bob", "carol");
+    this.installHeartbeat = installHeartbeat;
+    lab = createHosts.apply(new String[] {"alice", "bob", "carol"});
     alice = lab.host("alice");
     bob = lab.host("bob");
     carol = lab.host("carol");
@@ -147,15 +155,37 @@ public final class DatabaseLab implements AutoCloseable {
         it -> {
           it.installPackages();
           prepare.accept(it);
-          sh(it.alice, APPLICATION);
-          it.createCluster();
-          sh(it.alice, "ha replica init " + DATABASE + " --yes");
+          it.replicate();
           it.addToHaCf(haCfLines);
         });
   }
 
+  /**
+   * Like {@link #replicated} with a witness, but without the commands of this build. Each host has
+   * a root file system of its own, on which the action must install heartbeat4j.
+   */
+  static DatabaseLab replicatedOnOwnSystems(Consumer<LabHost> install) {
+    return build(
+        new DatabaseLab(
+            Carol.WITNESS, names -> Lab.withOwnSystem(Pair.BOTH_HEARTBEAT3, names), install),
+        it -> {
+          it.installPackages();
+          it.lab.hosts().forEach(host -> LabSsh.setCommand(host, "/usr/sbin/ha"));
+          it.replicate();
+        });
+  }
+
+  private void replicate() {
+    sh(alice, APPLICATION);
+    createCluster();
+    sh(alice, "ha replica init " + DATABASE + " --yes");
+  }
+
   private static DatabaseLab build(Carol role, Consumer<DatabaseLab> setup) {
-    DatabaseLab built = new DatabaseLab(role);
+    return build(new DatabaseLab(role), setup);
+  }
+
+  private static DatabaseLab build(DatabaseLab built, Consumer<DatabaseLab> setup) {
     try {
       setup.accept(built);
       return built;
@@ -183,8 +213,7 @@ public final class DatabaseLab implements AutoCloseable {
   private void boot(LabHost host) {
     try {
       String disk = lab.directory().resolve(host.name()).toString();
-      String ha = host.program().command("ha");
-      host.run("sh", "-ec", BOOT, disk, Files.readString(PACKAGED_UNIT), ha).mustSucceed();
+      host.run("sh", "-ec", BOOT, disk, Files.readString(PACKAGED_UNIT)).mustSucceed();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -193,6 +222,11 @@ public final class DatabaseLab implements AutoCloseable {
     } else {
       sh(host, "rm -rf /etc/postgresql; mount -t tmpfs tmpfs /usr/lib/postgresql");
     }
+    installHeartbeat.accept(host);
+  }
+
+  private static void installBuild(LabHost host) {
+    host.run("ln", "-s", host.program().command("ha"), "/usr/local/sbin/ha").mustSucceed();
     SystemdIT.install(host);
   }
 
@@ -249,6 +283,17 @@ public final class DatabaseLab implements AutoCloseable {
         .line();
   }
 
+  /** The version of the running daemon, without the name of the product. */
+  static String versionOn(LabHost host) {
+    String status = host.run("ha", "status", "--json").text();
+    String version = JsonParser.parseString(status).getAsJsonObject().get("version").getAsString();
+    return version.replaceFirst(" .*", "");
+  }
+
+  List<String> serverStartTimes() {
+    return dataNodes().stream().map(SharedDatabaseLab::startTimeOfServer).toList();
+  }
+
   /** Runs a statement from the client in the database "shop", for at most ten seconds. */
   public Shell.Output sql(String address, String statement) {
     String login = "host=%s user=shop password=%s dbname=shop".formatted(address, PASSWORD);
@@ -261,7 +306,7 @@ public final class DatabaseLab implements AutoCloseable {
         "the status is OK",
         RECOVERY_TIME_MAX,
         this::diagnostics,
-        () -> lab.hosts().stream().allMatch(it -> it.command("ha", "status").exit() == 0));
+        () -> lab.hosts().stream().allMatch(it -> it.run("ha", "status").exit() == 0));
   }
 
   public void await(String fact, BooleanSupplier holds) {

@@ -2,10 +2,10 @@ package heartbeat4j.live.replication;
 
 import static heartbeat4j.live.replication.DatabaseLab.localSql;
 import static heartbeat4j.live.replication.DatabaseLab.sh;
+import static heartbeat4j.live.replication.DatabaseLab.versionOn;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
-import com.google.gson.JsonParser;
 import heartbeat4j.live.lab.JsonKeys;
 import heartbeat4j.live.lab.LabHost;
 import heartbeat4j.live.lab.PreviousRelease;
@@ -65,17 +65,13 @@ class DatabaseUpgradeIT extends SharedDatabaseLab {
 
   /** As the package does: the files are replaced under the daemon, which then restarts. */
   private void upgradeInPlace(LabHost host) {
-    List<String> started = serverStartTimes();
+    List<String> started = cluster.serverStartTimes();
 
     sh(host, "umount --lazy " + HOME + "; ha restart --within 90");
 
     assertRecovers();
     assertNotEquals(PreviousRelease.VERSION, versionOn(host));
-    assertEquals(started, serverStartTimes(), cluster::diagnostics);
-  }
-
-  private List<String> serverStartTimes() {
-    return cluster.dataNodes().stream().map(SharedDatabaseLab::startTimeOfServer).toList();
+    assertEquals(started, cluster.serverStartTimes(), cluster::diagnostics);
   }
 
   private void applySetting(LabHost host, String workMemory) {
@@ -94,12 +90,5 @@ class DatabaseUpgradeIT extends SharedDatabaseLab {
 
   private static Set<String> jsonKeys(LabHost host) {
     return JsonKeys.of(sh(host, "ha replica --json"));
-  }
-
-  /** The version of the running daemon, without the name of the product. */
-  private static String versionOn(LabHost host) {
-    String status = host.command("ha", "status", "--json").text();
-    String version = JsonParser.parseString(status).getAsJsonObject().get("version").getAsString();
-    return version.replaceFirst(" .*", "");
   }
 }
