@@ -67,6 +67,23 @@ class RestoredDirectoryIT extends ServerPair {
   }
 
   @Test
+  void acceptedDataKeepsNoRecoveryTargetForItsBaseBackups() throws IOException {
+    alice.done(new DriverOperation.Stop());
+    Files.writeString(
+        alice.data.resolve("postgresql.auto.conf"),
+        """
+        recovery_target_time = '2027-01-04 09:30:00+00'
+        recovery_target_timeline = 'current'
+        work_mem = '5MB'
+        """);
+
+    alice.done(new DriverOperation.BeginTimeline(0));
+
+    String settings = Files.readString(alice.data.resolve("postgresql.auto.conf"));
+    assertEquals("work_mem = '5MB'\n", settings);
+  }
+
+  @Test
   void replacedReplicaWithARecoveryTargetIsNeitherFollowedNorReplayed() throws IOException {
     bob.copyAndFollow(alice);
     bob.done(new DriverOperation.Stop());

@@ -97,6 +97,8 @@ class BackupPageIT {
     follow("1. Stop the database");
     restoreAndRecover(tool.pointInTime, time);
     finishRestore("1,2");
+    String targets = "select name from pg_file_settings where name = 'recovery_target_time'";
+    assertEquals("", localSql(hosts.alice, targets));
 
     insert(4);
     BackupShare.archiveAll(hosts, hosts.alice);

@@ -307,6 +307,7 @@ final class PostgresqlDriver implements DatabaseDriver {
     control.stop(cluster);
     control.removeLeftovers(cluster);
     new NewTimeline(cluster).begin(lastTimeline);
+    new ManagedSettings(cluster).removeRecoveryTargets();
     new DataIdentity(cluster).setTrusted(true);
   }
 

@@ -200,13 +200,26 @@ public final class ManagedSettings {
   }
 
   /**
-   * Returns settings only for the targets that exist, so that a later restore can still set one.
+   * Removes the targets of a finished restore from the file of ALTER SYSTEM. Every base backup
+   * would copy them, and a replica outside the cluster would then stop its replay unnoticed.
    */
-  private Map<String, String> cancelRecoveryTargets() throws IOException {
+  public void removeRecoveryTargets() throws IOException {
+    removeOverrides(defaultRecoveryTargets().keySet());
+  }
+
+  private static Map<String, String> defaultRecoveryTargets() {
     Map<String, String> defaults = new LinkedHashMap<>();
     PostgresqlConfig.RECOVERY_TARGETS.forEach(name -> defaults.put(name, ""));
     defaults.put(ReplicaTimeline.SETTING, "latest");
-    removeOverrides(defaults.keySet());
+    return defaults;
+  }
+
+  /**
+   * Returns settings only for the targets that exist, so that a later restore can still set one.
+   */
+  private Map<String, String> cancelRecoveryTargets() throws IOException {
+    removeRecoveryTargets();
+    Map<String, String> defaults = defaultRecoveryTargets();
     PostgresqlConfig operators = cluster.readConfig().operators();
     defaults.keySet().removeIf(name -> operators.find(name).isEmpty());
     return defaults;
