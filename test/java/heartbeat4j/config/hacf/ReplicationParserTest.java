@@ -169,6 +169,16 @@ class ReplicationParserTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"interval=2s, 34 s", "interval=2s timeout=25s, 54 s"})
+  void explanationOfTheMonitorIncludesTheToleratedStall(String options, String time) {
+    Configuration configuration = assertAccepted(check(TRIO + "monitor primary " + options, GROUP));
+
+    String text = Explanation.of(configuration).toString();
+
+    assertTrue(text.contains(time + " if the check hangs"), text);
+  }
+
+  @ParameterizedTest
   @CsvSource(
       delimiter = '|',
       textBlock =

@@ -36,7 +36,8 @@ public final class HealthExplanation {
         .monitors()
         .forEach(monitor ->
             lines.add(
-                describeMonitor(monitor, health, longestTimeout(monitor, configuration, agents))));
+                describeMonitor(
+                    monitor, health, hangDetectionTime(monitor, configuration, agents))));
     if (health.monitors().isEmpty() && !configuration.groups().isEmpty()) {
       lines.add(
           "no monitor: a service that crashes stays down; add \"monitor %s\""
@@ -107,15 +108,26 @@ public final class HealthExplanation {
         .reduce(monitor.timeout(), Durations::longer);
   }
 
-  private static String describeMonitor(Monitor monitor, HealthConfig health, Duration timeout) {
+  /** The checks of a replicated database succeed until its stall has lasted for the limit. */
+  private static Duration hangDetectionTime(
+      Monitor monitor, Configuration configuration, AgentTimeouts agents) {
+    Duration timeouts =
+        Durations.multiply(longestTimeout(monitor, configuration, agents), monitor.fall());
+    return configuration.databases().stream()
+        .filter(it -> it.monitor(configuration).equals(Optional.of(monitor)))
+        .map(it -> it.stallTime(configuration))
+        .reduce(timeouts, Durations::longer)
+        .plus(Durations.multiply(monitor.interval(), monitor.fall()));
+  }
+
+  private static String describeMonitor(
+      Monitor monitor, HealthConfig health, Duration hangDetectionTime) {
     String group = "group " + printable(monitor.group().text());
     String subject =
         monitor
             .resource()
             .map(resource -> printable(resource.text()) + " is")
             .orElse("all of " + group + " is");
-    Duration hangDetectionTime =
-        Durations.multiply(monitor.interval().plus(timeout), monitor.fall());
     String moves = monitor.resource().isPresent() ? group + " moves" : "the group moves";
     return "%s checked every %s%s; after %s %s%s"
         .formatted(

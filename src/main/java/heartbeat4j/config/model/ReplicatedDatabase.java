@@ -8,6 +8,7 @@ import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.replication.model.ReplicationSettings;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A database of haresources with its {@code replication} options; see {@link ReplicationSettings}.
@@ -39,11 +40,21 @@ public record ReplicatedDatabase(
     return Durations.longer(STALL_MIN, configuration.timing().deadtime());
   }
 
-  public ReplicationSettings settings(Configuration configuration, boolean suspended) {
+  public Optional<Monitor> monitor(Configuration configuration) {
+    return Monitor.ruleFor(
+        group, Resource.parse(resource.name()), configuration.health().monitors());
+  }
+
+  /** A primary that has not responded for this long has failed. */
+  public Duration stallTime(Configuration configuration) {
     Duration monitored =
-        Monitor.ruleFor(group, Resource.parse(resource.name()), configuration.health().monitors())
+        monitor(configuration)
             .map(it -> Durations.multiply(it.timeout(), it.fall()))
             .orElse(Duration.ZERO);
+    return Durations.longer(toleratedStall(configuration), monitored);
+  }
+
+  public ReplicationSettings settings(Configuration configuration, boolean suspended) {
     return new ReplicationSettings(
         resource.name(),
         configuration.self(),
@@ -52,7 +63,7 @@ public record ReplicatedDatabase(
         readOnlyNodes,
         alone,
         timeout,
-        Durations.longer(toleratedStall(configuration), monitored),
+        stallTime(configuration),
         rewind,
         suspended);
   }
