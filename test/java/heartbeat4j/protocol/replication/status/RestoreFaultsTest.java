@@ -12,6 +12,7 @@ import heartbeat4j.protocol.model.status.StatusProblem;
 import heartbeat4j.protocol.model.status.StatusProblem.Code;
 import heartbeat4j.protocol.replication.model.ServerCondition;
 import heartbeat4j.protocol.replication.model.UnmetCondition.Kind;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** How the status words the two ways on from restored data. */
@@ -37,6 +38,16 @@ class RestoreFaultsTest {
     restore(ALICE);
 
     assertTrue(nextStep().endsWith("wait until bob is the primary, and then " + COPY + "alice"));
+  }
+
+  @Test
+  void disabledGroupIsNotToBeEnabledDuringARestore() {
+    cluster.unowned().editor().set("admin.disabled", "['192.0.2.10']");
+    restore(ALICE);
+
+    assertEquals(
+        List.of(Code.DATA_RESTORED),
+        cluster.document().problems().stream().map(StatusProblem::code).toList());
   }
 
   @Test

@@ -47,6 +47,10 @@ public final class ReplicatedStatus {
         addProblems(assessment, group.name(), problems);
       }
     }
+    if (problems.stream().anyMatch(it -> it.code() == Code.DATA_RESTORED)) {
+      // Its advice to enable a group would abandon the restore.
+      problems.removeIf(it -> it.code() == Code.ALL_GROUPS_DISABLED);
+    }
     problems.sort(Comparator.comparing(StatusProblem::severity).reversed());
     return document.withDatabases(databases, problems);
   }
