@@ -14,6 +14,7 @@ import heartbeat4j.tools.remote.NodeException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -182,6 +183,22 @@ class ChangeTrialTest {
     bob.inspection.services.clear();
     apply(alice);
     assertPrinted("warning: worker has no monitor");
+  }
+
+  @Test
+  void addedTimerNeedsNoMonitor() {
+    alice.replace("haresources", " web", " web worker report.timer");
+
+    // The hosts have no such unit.
+    apply(alice, Mode.FORCE);
+
+    assertEquals(
+        List.of("worker"),
+        Pattern.compile("(\\S+) has no monitor")
+            .matcher(cluster.output.toString())
+            .results()
+            .map(it -> it.group(1))
+            .toList());
   }
 
   private void reportResult(boolean passed, long ageMillis) {
