@@ -23,10 +23,12 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Runs the example playbook with the machine's Ansible, as the manual shows it. */
 @LabTest
 @Tag("services")
+@Isolated("Ansible needs both CPUs to end within the time limit of a command")
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 class PlaybookIT {
   private static final Path PAGE = Path.of("src/site/markdown/change-the-configuration.md");
