@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Upgrades the previous release's Debian package node by node. The cluster runs a replicated
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @LabTest
 @Tag("release")
+@Isolated("the package builds its AOT caches with a low priority")
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 class DatabasePackageUpgradeIT {
   private static final String FILES_ADDRESS = "198.51.100.101";
