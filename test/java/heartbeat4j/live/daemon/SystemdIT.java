@@ -38,7 +38,8 @@ public class SystemdIT {
     String home = host.program().command("ha").replaceAll("/bin/ha$", "");
     String edit = "sed s,/usr/sbin/,%s/bin/, %s/share/heartbeat.service >" + UNIT_DIRECTORY + UNIT;
     host.run("sh", "-c", edit.formatted(home, home)).mustSucceed();
-    String more = "[Service]\nStandardError=append:/var/log/console\n" + String.join("\n", lines);
+    // The JVM reports its crash or an OutOfMemoryError on standard output.
+    String more = "[Service]\nStandardOutput=append:/var/log/console\n" + String.join("\n", lines);
     host.run("mkdir", "-p", UNIT_DIRECTORY + UNIT + ".d").mustSucceed();
     host.run("sh", "-c", "echo \"$0\" >" + UNIT_DIRECTORY + UNIT + ".d/test.conf", more)
         .mustSucceed();
