@@ -47,10 +47,6 @@ public final class ReplicatedStatus {
         addProblems(assessment, group.name(), problems);
       }
     }
-    if (problems.stream().anyMatch(it -> it.code() == Code.DATA_RESTORED)) {
-      // Its advice to enable a group would abandon the restore.
-      problems.removeIf(it -> it.code() == Code.ALL_GROUPS_DISABLED);
-    }
     problems.sort(Comparator.comparing(StatusProblem::severity).reversed());
     return document.withDatabases(databases, problems);
   }
@@ -95,6 +91,9 @@ public final class ReplicatedStatus {
       // On an asynchronous replica, this check fails although all is well.
       case CHECK_FAILING -> problem.subject().equals(checkNameOf(database));
       case NO_STANDBY -> problem.subject().equals(database.group()) && !database.synchronous();
+      // Its advice to enable a group would abandon a restore.
+      case ALL_GROUPS_DISABLED ->
+          database.members().stream().anyMatch(it -> it.state().is(DatabaseStatus.State.RESTORED));
       default -> false;
     };
   }
