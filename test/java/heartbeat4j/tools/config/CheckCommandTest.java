@@ -131,6 +131,18 @@ class CheckCommandTest {
   }
 
   @Test
+  void timerNeedsNoMonitor() throws IOException {
+    write(HA_CF);
+    Files.writeString(directory.resolve("haresources"), "alice web report.timer\n");
+    Path scripts = directory.resolve("resource.d");
+    Files.copy(scripts.resolve("web"), scripts.resolve("report.timer"));
+
+    check("--node", "alice");
+
+    assertTrue(out.toString().contains("\nNot monitored  web\n"), out.toString());
+  }
+
+  @Test
   void settingsThatHeartbeat3RefusesShareOneNoteInVerboseOutput() throws IOException {
     write(HA_CF + "auto_failback after 60s\nmonitor web\nkeepalive 2s\n");
 

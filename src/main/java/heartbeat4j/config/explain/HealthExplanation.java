@@ -77,7 +77,7 @@ public final class HealthExplanation {
     List<String> services = new ArrayList<>();
     for (Group group : configuration.groups()) {
       for (Resource resource : group.resources()) {
-        if (ResourceIdentity.isService(resource)
+        if (ResourceIdentity.needsMonitor(resource)
             && Monitor.ruleFor(group.name(), resource, monitors).isEmpty()) {
           services.add(printable(resource.text()));
         }

@@ -102,10 +102,8 @@ final class ChangeTrial {
     risks.addAll(check.errors);
     risks.addAll(check.risks);
     Resource resource = Resource.parse(added.resource());
-    // A timer has no process that could crash.
     if (!added.monitored()
-        && ResourceIdentity.isService(resource)
-        && !added.resource().endsWith(".timer")
+        && ResourceIdentity.needsMonitor(resource)
         && check.unmonitorable.isEmpty()) {
       coordinator.print(
           "warning: %1$s has no monitor, so it stays down after a crash; add to ha.cf: monitor %1$s"

@@ -77,6 +77,11 @@ public record ResourceIdentity(Kind kind, String name) {
     return of(resource).kind == Kind.SERVICE;
   }
 
+  /** Whether the resource is a service that can crash. A timer has no process of its own. */
+  public static boolean needsMonitor(Resource resource) {
+    return isService(resource) && !resource.text().endsWith(".timer");
+  }
+
   /**
    * Whether the resource is storage whose status reports "running" only on its owner. Unlike {@code
    * drbddisk}, the init script and the OCF agent {@code drbd} also report that for a secondary.
