@@ -181,7 +181,12 @@ public final class MockPostgresql implements NodePostgresql {
   /** Makes it a replica that something else has set up. */
   public void streamFrom(MockPostgresql primary) {
     data = Data.REPLICA;
-    copiedSystemId = Optional.of(primary.systemId());
+    cloneFrom(primary);
+  }
+
+  /** Gives it the same system identifier, as if both hosts were made from one image. */
+  public void cloneFrom(MockPostgresql other) {
+    copiedSystemId = Optional.of(other.systemId());
   }
 
   @Override

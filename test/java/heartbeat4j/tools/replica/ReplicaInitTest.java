@@ -131,6 +131,7 @@ class ReplicaInitTest {
     assertRefused("bob: it cannot be adopted, because it is a replica of a database with another");
     bob.postgresql.streamFrom(alice.postgresql);
     bob.postgresql.data = Data.PRIMARY;
+    bob.postgresql.hasUserData = true;
     assertRefused("because its server runs as a primary too");
     bob.postgresql.data = Data.REPLICA;
     alice.postgresql.reasonToCopy = Optional.of("it has diverged");
@@ -143,6 +144,18 @@ class ReplicaInitTest {
 
     assertPrinted("bob: it needs a copy, because it has diverged");
     assertTrue(cluster.events.contains("copy to bob"));
+  }
+
+  @Test
+  void unusedClusterOfAClonedHostIsCopiedWithoutConsent() {
+    bob.postgresql.cloneFrom(alice.postgresql);
+    init();
+    assertTrue(cluster.events.contains("copy to bob"));
+
+    cluster.addHost("dave").postgresql.cloneFrom(alice.postgresql);
+    cluster.run("alice", it -> new NodeAddition(it, "dave", false, false).run());
+    init();
+    assertTrue(cluster.events.contains("daemon copies to dave"));
   }
 
   @Test

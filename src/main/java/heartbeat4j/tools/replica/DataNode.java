@@ -3,6 +3,7 @@ package heartbeat4j.tools.replica;
 import heartbeat4j.linux.database.setup.PostgresqlSetup;
 import heartbeat4j.protocol.model.resource.PostgresqlName;
 import heartbeat4j.protocol.model.status.DatabaseStatus;
+import heartbeat4j.protocol.replication.model.DatabaseState.Data;
 import heartbeat4j.tools.agent.NodePostgresql;
 import heartbeat4j.tools.cluster.ClusterNode;
 import heartbeat4j.tools.cluster.Coordinator;
@@ -34,8 +35,13 @@ record DataNode(ClusterNode node, PostgresqlName database, NodePostgresql.Server
     return server.host().orElseThrow();
   }
 
+  /**
+   * Hosts that are cloned from one image share the system identifier of its unused cluster, which
+   * does not count as a copy.
+   */
   boolean hasDatabaseOf(DataNode other) {
-    return facts().systemId().equals(other.facts().systemId());
+    boolean unused = facts().data() == Data.PRIMARY && !server.hasUserData();
+    return !unused && facts().systemId().equals(other.facts().systemId());
   }
 
   /** The primary's directory for the log, if this node has none of its own. */
