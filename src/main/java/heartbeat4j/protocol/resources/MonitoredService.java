@@ -396,6 +396,9 @@ final class MonitoredService {
     failedAt = at;
     retryAt = at.plus(GroupRunner.RETRY);
     failure = resource + " failed before the daemon was restarted";
+    detail = "failed before the daemon was restarted";
+    checkedAt = Optional.of(at);
+    changedAt = at;
   }
 
   // ---- derived state ----
