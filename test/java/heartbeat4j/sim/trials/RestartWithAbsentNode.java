@@ -3,6 +3,7 @@ package heartbeat4j.sim.trials;
 import static heartbeat4j.sim.checks.Verifier.require;
 
 import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.message.HealthReport;
 import heartbeat4j.protocol.model.policy.Failback;
 import heartbeat4j.protocol.model.policy.WatchdogTiming;
 import heartbeat4j.protocol.model.resource.Group;
@@ -17,6 +18,7 @@ import heartbeat4j.sim.world.Time;
 import heartbeat4j.sim.world.World;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.TreeMap;
@@ -74,6 +76,11 @@ public final class RestartWithAbsentNode {
       runFor(world.timing().deadtime().toNanos());
       awaitLiveness.accept(present);
     }
+    // The end of a failure lets a group fail back, whether or not a daemon restarts.
+    while (present.stream().anyMatch(this::hasFailureThatExpiresSoon)) {
+      runFor(observedNanos());
+      awaitLiveness.accept(present);
+    }
     restart(any(present));
     world.trace(absent.name(), "COMES BACK");
     isNodeAbsent = false;
@@ -100,17 +107,33 @@ public final class RestartWithAbsentNode {
     }
   }
 
+  /** How long no group may be touched after the request. */
+  private long observedNanos() {
+    return RESTART_SECONDS * Time.SECOND
+        + world.timing().initdead().toNanos()
+        + 2 * MajoritySafety.voteTimeout(world.timing());
+  }
+
+  /** A monitor's last result is its failure, because the group has then left the node. */
+  private boolean hasFailureThatExpiresSoon(Machine machine) {
+    long expiry = HealthReport.FAILED_START_TIMEOUT.toNanos();
+    return machine.status().stream()
+        .flatMap(it -> it.checks().stream())
+        .filter(it -> !it.required() && it.passing().equals(Optional.of(false)))
+        .flatMapToLong(it -> it.resultAgeMillis().stream())
+        .anyMatch(age -> Math.abs(expiry - age * Time.MILLISECOND) < observedNanos());
+  }
+
   private void restart(Machine machine) {
     Map<String, Long> starts = starts();
     long attempts = world.verifier().fence().attempts();
     long processId = machine.processId();
-    long voteTimeout = MajoritySafety.voteTimeout(world.timing());
     boolean mayWait = mayWaitForAbsentNode(machine);
     machine.whenExitedForRestart(until -> startInTime(machine, until, mayWait));
 
     world.trace(machine.name(), "OPERATOR restarts it while a node is absent");
     machine.restart(RESTART_SECONDS);
-    runFor(RESTART_SECONDS * Time.SECOND + world.timing().initdead().toNanos() + 2 * voteTimeout);
+    runFor(observedNanos());
 
     require(
         starts().equals(starts),
