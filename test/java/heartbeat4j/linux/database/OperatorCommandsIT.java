@@ -4,6 +4,7 @@ import static heartbeat4j.linux.database.PostgresqlNode.shell;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import heartbeat4j.linux.database.data.ArchiveBacklog;
 import heartbeat4j.linux.database.setup.SettingsChange;
@@ -179,6 +180,17 @@ class OperatorCommandsIT extends ServerPair {
 
     assertEquals(
         Optional.empty(), new SettingsChange(bob.instance, bob.members).findPendingRestart());
+  }
+
+  @Test
+  void restartStartsAPrimaryOnlyWhileItsNodeRunsTheGroup() throws IOException {
+    SettingsChange change = new SettingsChange(alice.instance, alice.members);
+    change.restart(() -> true);
+    alice.await(Activity.READY);
+
+    assertThrows(IOException.class, () -> change.restart(() -> false));
+
+    assertEquals(Activity.STOPPED, alice.inspect().activity());
   }
 
   @Test

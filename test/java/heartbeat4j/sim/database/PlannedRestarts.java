@@ -6,6 +6,7 @@ import static heartbeat4j.sim.world.Time.SECOND;
 import heartbeat4j.protocol.model.AdminSetting.Kind;
 import heartbeat4j.protocol.model.status.Status.GroupState;
 import heartbeat4j.protocol.model.step.Event;
+import heartbeat4j.protocol.replication.model.DatabaseState.Data;
 import heartbeat4j.sim.world.Machine;
 import heartbeat4j.sim.world.World;
 import java.time.Duration;
@@ -52,7 +53,8 @@ public final class PlannedRestarts {
   /** Performs at most this many of the four steps. */
   void restart(Machine machine, int steps) {
     SimulatedServer server = database.server(machine.name());
-    if (!machine.isResponsive() || isStartingGroup(machine)) {
+    // The command waits until the group runs.
+    if (!machine.isResponsive() || hasGroupState(machine, GroupState.STARTING)) {
       return;
     }
     world.trace(machine.name(), "OPERATOR runs ha replica apply --restart, steps: " + steps);
@@ -67,12 +69,10 @@ public final class PlannedRestarts {
         });
   }
 
-  /** The command waits until the group runs. */
-  private static boolean isStartingGroup(Machine machine) {
+  private static boolean hasGroupState(Machine machine, GroupState state) {
     return machine.status().stream()
         .flatMap(it -> it.groups().stream())
-        .anyMatch(
-            it -> it.name().equals(ReplicatedGroup.NAME) && it.state() == GroupState.STARTING);
+        .anyMatch(it -> it.name().equals(ReplicatedGroup.NAME) && it.state() == state);
   }
 
   private void startOnceStopped(Machine machine, int steps, int pollsLeft) {
@@ -84,7 +84,9 @@ public final class PlannedRestarts {
       database.schedule(100 * MILLISECOND, () -> startOnceStopped(machine, steps, pollsLeft - 1));
       return;
     }
-    server.startByHand();
+    if (server.directory().data != Data.PRIMARY || hasGroupState(machine, GroupState.RUNNING)) {
+      server.startByHand();
+    }
     if (steps > 3) {
       database.schedule(SECOND, () -> setMaintenance(machine, false));
     }

@@ -6,6 +6,7 @@ import heartbeat4j.daemon.control.ControlResult;
 import heartbeat4j.daemon.control.RuntimePaths;
 import heartbeat4j.daemon.control.Version;
 import heartbeat4j.daemon.control.status.StatusJson;
+import heartbeat4j.protocol.model.status.GroupStatus;
 import heartbeat4j.protocol.model.status.StatusDocument;
 import heartbeat4j.tools.common.RequestFailure;
 import heartbeat4j.tools.remote.NodeException;
@@ -38,10 +39,21 @@ public record LocalNodeControl(RuntimePaths paths) implements NodeControl {
 
   @Override
   public Optional<DaemonView> status() {
+    return readStatus().map(DaemonView::of);
+  }
+
+  /** Whether the daemon has started the group on this node, and has not begun to stop it. */
+  boolean runsHere(String group) {
+    return readStatus().stream()
+        .flatMap(it -> it.groups().stream())
+        .anyMatch(it -> it.name().equals(group) && it.state().is(GroupStatus.RUNNING));
+  }
+
+  private Optional<StatusDocument> readStatus() {
     return switch (send(new ControlRequest.Status())) {
       case ControlResult.Answered(List<String> lines) ->
           switch (StatusJson.read(String.join("", lines))) {
-            case StatusJson.Read.Valid(StatusDocument status) -> Optional.of(DaemonView.of(status));
+            case StatusJson.Read.Valid(StatusDocument status) -> Optional.of(status);
             case StatusJson.Read.Invalid(String reason) -> throw new NodeException(reason);
           };
       case ControlResult.NotRunning _ -> {

@@ -18,6 +18,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 
 /** Changes the settings of this host's PostgreSQL clusters. */
 public final class LocalNodeSettings implements NodeSettings {
@@ -99,11 +100,12 @@ public final class LocalNodeSettings implements NodeSettings {
   @Override
   public void restartServer(String database, String group) {
     RestartMaintenance maintenance = new RestartMaintenance(commands, group, System::nanoTime);
+    BooleanSupplier runsHere = () -> new LocalNodeControl(paths).runsHere(group);
     maintenance.begin();
     try {
       CompletableFuture<Void> restart =
           CompletableFuture.runAsync(
-              () -> steps.run(database, changeOf(database)::restart),
+              () -> steps.run(database, () -> changeOf(database).restart(runsHere)),
               Threads.threadPerTask("restart"));
       maintenance.keepUntilEndOf(timeout -> hasEnded(restart, timeout));
     } finally {

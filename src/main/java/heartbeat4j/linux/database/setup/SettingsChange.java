@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -252,18 +253,24 @@ public final class SettingsChange {
         .run().unmet().stream().filter(it -> List.of(kinds).contains(it.kind())).toList();
   }
 
-  /** The group must be in maintenance. A replica may not accept sessions yet when this returns. */
-  public void restart() throws IOException {
+  /**
+   * The group must be in maintenance. A replica may not accept sessions yet when this returns.
+   *
+   * @param groupRunsHere even in maintenance, a node gives up the group if it loses its majority
+   */
+  public void restart(BooleanSupplier groupRunsHere) throws IOException {
     PostgresqlCluster cluster = PostgresqlCluster.require(instance);
     if (control.find(cluster).isEmpty()) {
       // Only the daemon knows whether a stopped server may start.
       throw new IOException("its server has stopped; see ha status");
     }
     control.stop(cluster);
-    if (cluster.data() == Data.PRIMARY) {
+    if (cluster.data() != Data.PRIMARY) {
+      control.start(cluster);
+    } else if (groupRunsHere.getAsBoolean()) {
       control.startAndWait(cluster);
     } else {
-      control.start(cluster);
+      throw new IOException("it has given up the group during the restart; see ha status");
     }
   }
 }
