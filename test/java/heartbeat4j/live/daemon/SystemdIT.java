@@ -33,13 +33,23 @@ public class SystemdIT {
   /** So that only systemd reacts to a failed daemon, and not the peer. */
   private static final String LONG_TIMES = "initdead 120\ndeadtime 90\naddress_lease 70";
 
+  /**
+   * The JVM reports its crash or an OutOfMemoryError on standard output. Only systemd knows of a
+   * fatal signal or an expired watchdog, and the hosts have no journal.
+   */
+  private static final String DIAGNOSTICS =
+      """
+      [Service]
+      StandardOutput=append:/var/log/console
+      ExecStopPost=-/bin/echo the unit has ended: $SERVICE_RESULT $EXIT_CODE $EXIT_STATUS
+      """;
+
   /** Installs the unit, with these lines in a drop-in for its service section. */
   public static void install(LabHost host, String... lines) {
     String home = host.program().command("ha").replaceAll("/bin/ha$", "");
     String edit = "sed s,/usr/sbin/,%s/bin/, %s/share/heartbeat.service >" + UNIT_DIRECTORY + UNIT;
     host.run("sh", "-c", edit.formatted(home, home)).mustSucceed();
-    // The JVM reports its crash or an OutOfMemoryError on standard output.
-    String more = "[Service]\nStandardOutput=append:/var/log/console\n" + String.join("\n", lines);
+    String more = DIAGNOSTICS + String.join("\n", lines);
     host.run("mkdir", "-p", UNIT_DIRECTORY + UNIT + ".d").mustSucceed();
     host.run("sh", "-c", "echo \"$0\" >" + UNIT_DIRECTORY + UNIT + ".d/test.conf", more)
         .mustSucceed();
