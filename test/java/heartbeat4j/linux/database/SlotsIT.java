@@ -11,7 +11,6 @@ import heartbeat4j.linux.database.cluster.ReplicationMembers;
 import heartbeat4j.linux.database.cluster.SlotFile;
 import heartbeat4j.linux.database.slots.SlotEvent;
 import heartbeat4j.protocol.model.OutsideReader;
-import heartbeat4j.protocol.replication.model.DatabaseState;
 import heartbeat4j.protocol.replication.model.DriverOperation.Checkpoint;
 import heartbeat4j.protocol.replication.model.DriverOperation.Detach;
 import heartbeat4j.protocol.replication.model.DriverOperation.Require;
@@ -222,8 +221,10 @@ class SlotsIT extends ServerPair {
     awaitAnswer(alice, NAMES, "");
     bob.done(new Start());
 
-    bob.await(DatabaseState::streaming);
-    assertEquals("", bob.sql("SHOW primary_slot_name"));
+    // PostgreSQL also reports "streaming" just before the primary refuses the missing slot.
+    awaitTrue(
+        "it streams without a slot",
+        () -> bob.inspect().streaming() && bob.sql("SHOW primary_slot_name").isEmpty());
     assertTrue(alice.cluster().config().find("synchronized_standby_slots").isEmpty());
   }
 
