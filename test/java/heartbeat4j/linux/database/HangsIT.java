@@ -151,7 +151,7 @@ class HangsIT extends ServerPair {
     assertFalse(diskHangs(alice.await(Activity.UNRESPONSIVE)));
 
     alice.done(new Kill());
-    assertEquals(List.of(), ClusterProcesses.ofServer(alice.cluster()));
+    assertEquals(List.of(), alice.runningProcesses());
   }
 
   @Test

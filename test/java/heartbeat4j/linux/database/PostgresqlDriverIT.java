@@ -199,8 +199,8 @@ class PostgresqlDriverIT {
     assertEquals(Data.NONE, state.data());
     assertTrue(state.isRunning());
     alice.done(new Stop());
-    assertFalse(postmaster.isAlive());
-    assertEquals(List.of(), ClusterProcesses.ofServer(alice.cluster()));
+    assertFalse(postmaster.canRun());
+    assertEquals(List.of(), alice.runningProcesses());
   }
 
   @Test
@@ -272,7 +272,7 @@ class PostgresqlDriverIT {
     alice.signalPostmaster(Libc.SIGKILL);
     assertEquals(Data.PRIMARY, alice.await(Activity.STOPPED).data());
     alice.done(new Stop());
-    assertEquals(List.of(), ClusterProcesses.ofServer(alice.cluster()));
+    assertEquals(List.of(), alice.runningProcesses());
     Process reused = alice.cluster().asOwner(List.of("sleep", "60")).start();
     shell("sed -i 1s/.*/" + reused.pid() + "/ " + alice.data + "/postmaster.pid " + lockFile());
     assertEquals(Activity.STOPPED, alice.inspect().activity());

@@ -159,9 +159,11 @@ final class PostgresqlNode implements AutoCloseable {
     }
   }
 
+  /** The secured position of a running primary can lie before its last commit. */
   void catchUp(PostgresqlNode primary) throws IOException {
-    LogPosition target = primary.inspect().secured();
-    await(it -> it.secured().hasReached(target));
+    DatabaseState target = primary.inspect();
+    await(
+        it -> it.secured().hasReached(target.secured()) && it.logEnd().hasReached(target.logEnd()));
   }
 
   void promote() throws IOException {
@@ -255,6 +257,11 @@ final class PostgresqlNode implements AutoCloseable {
     signalPostmaster(Libc.SIGKILL);
     ClusterProcesses.kill(ClusterProcesses.ofServer(cluster()));
     return await(Activity.STOPPED);
+  }
+
+  /** A stop does not wait for a process that is already exiting in the kernel. */
+  List<ClusterProcesses.Entry> runningProcesses() throws IOException {
+    return ClusterProcesses.ofServer(cluster()).stream().filter(it -> !it.killed()).toList();
   }
 
   String log() throws IOException {
