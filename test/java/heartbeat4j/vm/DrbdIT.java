@@ -106,7 +106,8 @@ class DrbdIT {
     run(BOB, "echo replicated >/mnt/file; sync");
     control("off", BOB);
 
-    confirmOff(ALICE, BOB);
+    awaitStatus(ALICE, "may still write to the storage");
+    run(ALICE, "ha fence-confirm " + BOB);
     awaitMount(ALICE);
     assertEquals("replicated", run(ALICE, "cat /mnt/file"));
 
@@ -128,18 +129,14 @@ class DrbdIT {
     assertEquals(promotions, run(ALICE, "mountpoint -q /mnt; " + starts));
 
     control("off", ALICE);
-    confirmOff(BOB, ALICE);
+    // The status does not ask for this, because bob could not take over anyway.
+    await("bob accepts that alice is off", () -> succeeds(BOB, "ha fence-confirm " + ALICE));
     awaitStatus(BOB, "drbdadm primary --force r0");
     assertEquals("Secondary/Unknown", run(BOB, "drbdadm role r0"));
 
     run(BOB, "drbdadm primary --force r0");
     awaitMount(BOB);
     assertEquals("replicated", run(BOB, "cat /mnt/file"));
-  }
-
-  private static void confirmOff(String survivor, String dead) {
-    awaitStatus(survivor, "may still write to the storage");
-    run(survivor, "ha fence-confirm " + dead);
   }
 
   private static void awaitStatus(String host, String text) {
