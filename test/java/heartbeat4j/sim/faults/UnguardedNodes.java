@@ -28,7 +28,8 @@ public final class UnguardedNodes {
             .filter(it ->
                 wasLastSeenUnarmed(world, it, absent)
                     || awaitsKey(world, it, absent)
-                    || awaitsStorage(it, absent))
+                    || awaitsStorage(it, absent)
+                    || defersMove(it, absent))
             .forEach(it -> confirm(it, absent));
       }
     }
@@ -74,6 +75,14 @@ public final class UnguardedNodes {
         .flatMap(it -> it.condition().memberObstacles().stream())
         .anyMatch(it ->
             it.kind() == MemberObstacle.Kind.STORAGE_UNRELEASED && it.node().equals(absent.name()));
+  }
+
+  /** The status of a group asks for it if the preferred node could not start the storage. */
+  private static boolean defersMove(Machine machine, Machine absent) {
+    return machine.status().stream()
+        .flatMap(it -> it.groups().stream())
+        .flatMap(it -> it.wanted().stream())
+        .anyMatch(it -> it.reason().endsWith("\"ha fence-confirm %s\"".formatted(absent.name())));
   }
 
   private static void confirm(Machine by, Machine absent) {
