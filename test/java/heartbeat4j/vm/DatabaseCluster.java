@@ -20,10 +20,12 @@ final class DatabaseCluster {
   private static final Path PAGE = Path.of("src/site/markdown/postgresql-on-drbd.md");
 
   /**
+   * The release does not know the directive {@code exclusive}, which {@code ha init} has written.
    * The stub skips the AOT training, and the caches of this build, which do not fit the release.
    */
   private static final String RELEASE_SETUP =
       """
+      sed -i /^exclusive/d /etc/ha.d/ha.cf
       mkdir -p stubs
       ln -sf /bin/true stubs/nice
       rm -f /usr/lib/heartbeat4j/lib/*.aot*

@@ -120,6 +120,7 @@ class DrbdIT {
   void secondaryThatHasMissedWritesIsPromotedOnlyOnRequest() {
     String starts = "dmesg | grep -c 'role( Secondary -> Primary'";
     String promotions = run(ALICE, starts);
+    run(ALICE, "echo received >/mnt/file; sync");
     control("link", BOB, "eth0", "down");
     run(ALICE, "echo lost >/mnt/file; sync");
 
@@ -136,7 +137,7 @@ class DrbdIT {
 
     run(BOB, "drbdadm primary --force r0");
     awaitMount(BOB);
-    assertEquals("replicated", run(BOB, "cat /mnt/file"));
+    assertEquals("received", run(BOB, "cat /mnt/file"));
   }
 
   private static void awaitStatus(String host, String text) {
