@@ -146,6 +146,8 @@ public class ManualIT {
   private static void followConfigurationChanges(Lab lab) throws IOException {
     ManualPage page = ManualPage.read(PAGES.resolve("change-the-configuration.md"));
     Guide.of(page.after("Apply a change").before("Configuration management"), lab).follow();
+    // After the start of the whole cluster, bob keeps the group if alice was slow to get its votes.
+    lab.host("alice").run("ha", "move", "--wait", "198.51.100.100", "alice").mustSucceed();
     String validate =
         """
         cp -aT /etc/ha.d /etc/ha.d.new
